@@ -3,7 +3,8 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
          child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
-  <!-- The artifacts for users, and what all published poms have in common. It has no parent, so who imports it gets nothing of Parvi's build. -->
+  <!-- The artifacts for users, and what all published poms have in common. It has no parent, so projects that
+       import it get nothing of Parvi's build. -->
   <groupId>dev.parvi</groupId>
   <artifactId>parvi-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>

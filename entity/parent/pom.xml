@@ -61,7 +61,7 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- Lets `./mvnw spotless:apply` pass over this project. -->
+        <!-- Lets `./mvnw spotless:apply` skip this project. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.9.0</version>

@@ -31,7 +31,7 @@ class CommandPipelinePropertyTest {
         var live = new Run();
         history.forEach(live::send);
 
-        assertThat(picture(live.replayed())).isEqualTo(picture(live.pipeline));
+        assertThat(observableState(live.replayed())).isEqualTo(observableState(live.pipeline));
     }
 
     @Property(tries = 300)
@@ -47,7 +47,7 @@ class CommandPipelinePropertyTest {
         rebuilt.restore(snapshot);
         for (var revision = snapshot.getRevision() + 1; revision <= live.stored.size(); revision++)
             rebuilt.replay(live.stored.get((int) revision - 1), revision);
-        assertThat(picture(rebuilt)).isEqualTo(picture(live.pipeline));
+        assertThat(observableState(rebuilt)).isEqualTo(observableState(live.pipeline));
     }
 
     @Property(tries = 300)
@@ -57,11 +57,11 @@ class CommandPipelinePropertyTest {
         history.forEach(live::send);
         var keyed = new Step(step.method(), step.amount(), "fresh");
         var first = live.send(keyed);
-        var picture = picture(live.pipeline);
+        var observableState = observableState(live.pipeline);
 
         var second = live.send(keyed);
 
-        assertThat(picture(live.pipeline)).isEqualTo(picture);
+        assertThat(observableState(live.pipeline)).isEqualTo(observableState);
         if (first instanceof CommandOutcome.Completed completed)
             assertThat(((CommandOutcome.Completed) second).reply()).isEqualTo(completed.reply());
     }
@@ -71,10 +71,10 @@ class CommandPipelinePropertyTest {
             @ForAll("histories") List<Step> history, @ForAll("steps") Step step) {
         var live = new Run();
         history.forEach(live::send);
-        var picture = picture(live.pipeline);
+        var observableState = observableState(live.pipeline);
 
         if (!(live.send(step) instanceof CommandOutcome.Completed))
-            assertThat(picture(live.pipeline)).isEqualTo(picture);
+            assertThat(observableState(live.pipeline)).isEqualTo(observableState);
     }
 
     /** Any of the events before the tombstone may be missing, and any snapshot may still exist. */
@@ -97,7 +97,7 @@ class CommandPipelinePropertyTest {
         for (var revision = Math.max(rebuilt.revision(), gone) + 1; revision <= live.stored.size(); revision++)
             replayOrPassOver(rebuilt, live.stored.get((int) revision - 1), revision);
 
-        assertThat(picture(rebuilt)).isEqualTo("deleted at " + live.stored.size());
+        assertThat(observableState(rebuilt)).isEqualTo("deleted at " + live.stored.size());
         assertThat(rebuilt.state()).isEqualTo(LedgerState.getDefaultInstance());
         assertThat(rebuilt.decide(LedgerCommands.deletion("a", "the end", -1, NOW), NOW)
                         .fold(Decision.Answer::outcome, Decision.Append::outcome))
@@ -127,7 +127,7 @@ class CommandPipelinePropertyTest {
                 : LedgerCommands.command("a", step.method(), step.amount(), step.key(), -1, NOW);
     }
 
-    private static Object picture(CommandPipeline<?, ?> pipeline) {
+    private static Object observableState(CommandPipeline<?, ?> pipeline) {
         return pipeline.isDeleted() ? "deleted at " + pipeline.revision() : pipeline.snapshot();
     }
 

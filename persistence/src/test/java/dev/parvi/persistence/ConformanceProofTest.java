@@ -127,7 +127,7 @@ final class ConformanceProofTest {
                 @Override
                 void readUntil(FeedReader reader, BooleanSupplier isDone) {
                     for (var empty = 0; !isDone.getAsBoolean(); ) {
-                        assertThat(empty).as("pages that brought nothing").isLessThan(100);
+                        assertThat(empty).as("empty pages").isLessThan(100);
                         var before = reader.events();
                         reader.next();
                         empty = reader.events() > before ? 0 : empty + 1;

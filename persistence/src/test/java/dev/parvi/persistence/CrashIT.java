@@ -84,7 +84,7 @@ final class CrashIT {
     @Test
     void a_reader_of_the_feed_misses_no_events_of_killed_writers() throws Exception {
         var processes = new WritingProcesses(folder, ENTITIES);
-        var told = new HashMap<String, String>();
+        var delivered = new HashMap<String, String>();
         var cursor = "";
         for (var kills = 0; kills < FEED_KILLS; ) {
             var running = List.of(processes.start(), processes.start());
@@ -98,26 +98,26 @@ final class CrashIT {
                     kills++;
                 }
                 reader.readToEnd(Duration.ofSeconds(30));
-                tell(reader, told);
+                collect(reader, delivered);
                 cursor = reader.cursor();
             }
         }
         processes.verify();
-        assertThat(told).containsAllEntriesOf(processes.acknowledged());
-        System.out.printf("%d kills, %d events told in order%n", FEED_KILLS, told.size());
+        assertThat(delivered).containsAllEntriesOf(processes.acknowledged());
+        System.out.printf("%d kills, %d events delivered in order%n", FEED_KILLS, delivered.size());
     }
 
     /** Each reader must continue after the previous one. */
-    private static void tell(FeedReader reader, Map<String, String> told) {
+    private static void collect(FeedReader reader, Map<String, String> delivered) {
         for (var entity : reader.entities()) {
             var next = 1L;
-            while (told.containsKey(entity + " " + next)) next++;
-            for (var event : reader.told(entity)) {
+            while (delivered.containsKey(entity + " " + next)) next++;
+            for (var event : reader.delivered(entity)) {
                 assertThat(event.revision()).as(entity).isEqualTo(next++);
-                var before = told.put(
+                var before = delivered.put(
                         entity + " " + event.revision(),
                         String.valueOf(event.record().hashCode()));
-                assertThat(before).as("told twice").isNull();
+                assertThat(before).as("delivered twice").isNull();
             }
         }
     }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  */
 abstract class FeedConformance extends ListConformance {
     /** The maximum delay of an event on a busy machine. */
-    static final Duration FEED_PATIENCE = Duration.ofSeconds(120);
+    static final Duration FEED_TIMEOUT = Duration.ofSeconds(120);
 
     private static final int WRITERS = 8;
     private static final int ENTITIES_EACH = 20;
@@ -39,7 +39,7 @@ abstract class FeedConformance extends ListConformance {
 
     /** Reads pages until the condition is met. No writes may happen in the meantime. */
     void readUntil(FeedReader reader, BooleanSupplier isDone) {
-        reader.readUntil(FEED_PATIENCE, isDone);
+        reader.readUntil(FEED_TIMEOUT, isDone);
     }
 
     @Test
@@ -47,8 +47,8 @@ abstract class FeedConformance extends ListConformance {
         client.head("nobody");
         client.save("only a snapshot", 1, "s");
         var reader = FeedReader.from(store, "", 10);
-        reader.readToEnd(FEED_PATIENCE);
-        assertThat(reader.told()).isEmpty();
+        reader.readToEnd(FEED_TIMEOUT);
+        assertThat(reader.delivered()).isEmpty();
     }
 
     @Test
@@ -57,7 +57,7 @@ abstract class FeedConformance extends ListConformance {
         for (var max : List.of(1, 2, 7, 1_000)) {
             var reader = FeedReader.from(store, "", max);
             readUntil(reader, () -> reader.events() == 7 * (4 + 2));
-            assertTold(reader, IntStream.range(0, 7).mapToObj(n -> "e/" + n).toList());
+            assertDelivered(reader, IntStream.range(0, 7).mapToObj(n -> "e/" + n).toList());
         }
     }
 
@@ -69,7 +69,7 @@ abstract class FeedConformance extends ListConformance {
         client.append("a", 1, "w", "behind");
         var reader = FeedReader.from(store, "", 100);
         readUntil(reader, () -> reader.events() == 952);
-        assertTold(reader, List.of("a", "b"));
+        assertDelivered(reader, List.of("a", "b"));
     }
 
     @Test
@@ -78,16 +78,16 @@ abstract class FeedConformance extends ListConformance {
         var cursors = new LinkedHashMap<String, List<StoredEvent>>();
         var first = FeedReader.from(store, "", 3);
         readUntil(first, () -> {
-            if (!first.cursor().isEmpty()) cursors.put(first.cursor(), first.told());
+            if (!first.cursor().isEmpty()) cursors.put(first.cursor(), first.delivered());
             return first.events() == 4 * (3 + 2);
         });
         assertThat(cursors).hasSizeGreaterThanOrEqualTo(6);
         cursors.forEach((cursor, before) -> {
             var second = FeedReader.from(store, cursor, 2);
-            readUntil(second, () -> union(before, second.told()).size() == first.events());
+            readUntil(second, () -> union(before, second.delivered()).size() == first.events());
             for (var n = 0; n < 4; n++) {
                 var entity = "e/" + n;
-                assertThat(union(before, second.told(entity)))
+                assertThat(union(before, second.delivered(entity)))
                         .filteredOn(event -> event.entity().equals(entity))
                         .containsExactlyElementsOf(client.replay(entity));
             }
@@ -103,7 +103,7 @@ abstract class FeedConformance extends ListConformance {
             var expected = 2 * (n + 1);
             readUntil(reader, () -> reader.events() == expected);
         }
-        assertTold(reader, List.of("a", "new/0", "new/1", "new/2", "new/3", "new/4"));
+        assertDelivered(reader, List.of("a", "new/0", "new/1", "new/2", "new/3", "new/4"));
     }
 
     @Test
@@ -114,8 +114,8 @@ abstract class FeedConformance extends ListConformance {
         assertThat(client.append("a", 1, "w", "two")).isEqualTo(new Appended(2));
         var reader = FeedReader.from(store, "", 10);
         readUntil(reader, () -> reader.events() == 2);
-        reader.readToEnd(FEED_PATIENCE);
-        assertTold(reader, List.of("a"));
+        reader.readToEnd(FEED_TIMEOUT);
+        assertDelivered(reader, List.of("a"));
     }
 
     @Test
@@ -124,7 +124,7 @@ abstract class FeedConformance extends ListConformance {
         client.appendKeyed("ä/%_'\uD83D\uDE80", 0, "k1", "k2");
         var reader = FeedReader.from(store, "", 10);
         readUntil(reader, () -> reader.events() == 4);
-        assertTold(reader, List.of("a", "ä/%_'\uD83D\uDE80"));
+        assertDelivered(reader, List.of("a", "ä/%_'\uD83D\uDE80"));
     }
 
     @Test
@@ -134,13 +134,13 @@ abstract class FeedConformance extends ListConformance {
         for (var max : List.of(1, 3, 100)) {
             var reader = new FeedReader(store, Slices.ALL, "a/", "", max);
             readUntil(reader, () -> reader.events() == 8);
-            reader.readToEnd(FEED_PATIENCE);
-            assertTold(reader, List.of("a/1", "a/2", "a/\uD83D\uDE80", "a/%_"));
+            reader.readToEnd(FEED_TIMEOUT);
+            assertDelivered(reader, List.of("a/1", "a/2", "a/\uD83D\uDE80", "a/%_"));
         }
         var wild = new FeedReader(store, Slices.ALL, "a/%", "", 10);
         readUntil(wild, () -> wild.events() == 2);
-        wild.readToEnd(FEED_PATIENCE);
-        assertTold(wild, List.of("a/%_"));
+        wild.readToEnd(FEED_TIMEOUT);
+        assertDelivered(wild, List.of("a/%_"));
     }
 
     @Test
@@ -155,8 +155,8 @@ abstract class FeedConformance extends ListConformance {
             assertThat(mine).isNotEmpty();
             var reader = new FeedReader(store, slices, "e/", "", 9);
             readUntil(reader, () -> reader.events() == mine.size() * 3);
-            reader.readToEnd(FEED_PATIENCE);
-            assertTold(reader, mine);
+            reader.readToEnd(FEED_TIMEOUT);
+            assertDelivered(reader, mine);
         }
     }
 
@@ -179,8 +179,8 @@ abstract class FeedConformance extends ListConformance {
         for (var max : List.of(1, 100)) {
             var reader = FeedReader.from(store, "", max);
             readUntil(reader, () -> reader.events() == 5);
-            reader.readToEnd(FEED_PATIENCE);
-            assertTold(reader, List.of("kept", "part"));
+            reader.readToEnd(FEED_TIMEOUT);
+            assertDelivered(reader, List.of("kept", "part"));
             assertThat(reader.revisions("part")).containsExactly(3L, 4L, 5L);
         }
         client.append("gone", 3, "w", "4");
@@ -208,7 +208,7 @@ abstract class FeedConformance extends ListConformance {
         appendInTurn(3, 2);
         var all = FeedReader.from(store, endOfNothing, 4);
         readUntil(all, () -> all.events() == 3 * (2 + 2));
-        assertTold(all, List.of("e/0", "e/1", "e/2"));
+        assertDelivered(all, List.of("e/0", "e/1", "e/2"));
         var end = get(store.feedEnd());
         client.append("e/1", 4, "w", "5", "6");
         client.append("later", 0, "w", "1");
@@ -238,7 +238,7 @@ abstract class FeedConformance extends ListConformance {
             assertBounded(reader.next());
             return false;
         });
-        assertTold(reader, List.of("large/0", "large/1"));
+        assertDelivered(reader, List.of("large/0", "large/1"));
     }
 
     private static void assertBounded(FeedPage page) {
@@ -280,7 +280,7 @@ abstract class FeedConformance extends ListConformance {
             assertThat(reader.revisions(entity)).as(entity).isEqualTo(revisions);
         for (var entity : ofOneType.entities())
             assertThat(ofOneType.revisions(entity)).as(entity).isEqualTo(revisions);
-        assertTold(reader, List.copyOf(reader.entities()));
+        assertDelivered(reader, List.copyOf(reader.entities()));
     }
 
     private void write(String writer, AtomicInteger appends) {
@@ -310,10 +310,10 @@ abstract class FeedConformance extends ListConformance {
     }
 
     /** Verifies that the feed returns exactly these entities, with the same events as a replay. */
-    private void assertTold(FeedReader reader, List<String> entities) {
+    private void assertDelivered(FeedReader reader, List<String> entities) {
         assertThat(reader.entities()).containsExactlyInAnyOrderElementsOf(entities);
         for (var entity : entities)
-            assertThat(reader.told(entity)).as(entity).containsExactlyElementsOf(client.replay(entity));
+            assertThat(reader.delivered(entity)).as(entity).containsExactlyElementsOf(client.replay(entity));
     }
 
     /** Returns the first list and the additional events of the second one. */

@@ -24,7 +24,7 @@ public final class FeedReader {
     private final String prefix;
     private final int max;
     /** The events by entity and revision, in the order of their first occurrence. */
-    private final Map<String, Map<Long, StoredEvent>> told = new TreeMap<>();
+    private final Map<String, Map<Long, StoredEvent>> delivered = new TreeMap<>();
 
     private final List<DamagedRecord> damaged = new ArrayList<>();
     private String cursor;
@@ -47,26 +47,26 @@ public final class FeedReader {
     public FeedPage next() {
         var page = get(store.feed(slices, prefix, cursor, max));
         assertThat(page.events()).hasSizeLessThanOrEqualTo(max);
-        page.events().forEach(this::hear);
+        page.events().forEach(this::receive);
         damaged.addAll(page.damaged());
         cursor = page.next();
         return page;
     }
 
     /** Reads pages until the condition is met. Repeats the last page, because a store may be late. */
-    public void readUntil(Duration patience, BooleanSupplier isDone) {
-        var end = System.nanoTime() + patience.toNanos();
+    public void readUntil(Duration timeout, BooleanSupplier isDone) {
+        var end = System.nanoTime() + timeout.toNanos();
         while (!isDone.getAsBoolean()) {
             assertThat(System.nanoTime())
-                    .as(() -> "told in time; so far " + events + " events of " + told.keySet())
+                    .as(() -> "delivered in time; so far " + events + " events of " + delivered.keySet())
                     .isLessThan(end);
             if (next().isLast()) pause();
         }
     }
 
     /** Reads until the store reports the end of the feed. */
-    public void readToEnd(Duration patience) {
-        var end = System.nanoTime() + patience.toNanos();
+    public void readToEnd(Duration timeout) {
+        var end = System.nanoTime() + timeout.toNanos();
         while (!next().isLast()) assertThat(System.nanoTime()).isLessThan(end);
     }
 
@@ -85,26 +85,26 @@ public final class FeedReader {
 
     /** Returns the entities with events. */
     public Set<String> entities() {
-        return told.keySet();
+        return delivered.keySet();
     }
 
     /** Returns the events of the entity in the order of their first occurrence. */
-    public List<StoredEvent> told(String entity) {
-        return List.copyOf(told.getOrDefault(entity, Map.of()).values());
+    public List<StoredEvent> delivered(String entity) {
+        return List.copyOf(delivered.getOrDefault(entity, Map.of()).values());
     }
 
     /** Returns all events, sorted by entity. */
-    public List<StoredEvent> told() {
-        return told.keySet().stream().flatMap(entity -> told(entity).stream()).toList();
+    public List<StoredEvent> delivered() {
+        return delivered.keySet().stream().flatMap(entity -> delivered(entity).stream()).toList();
     }
 
     public List<Long> revisions(String entity) {
-        return told(entity).stream().map(StoredEvent::revision).toList();
+        return delivered(entity).stream().map(StoredEvent::revision).toList();
     }
 
     /** An event may occur repeatedly, but must not change. */
-    private void hear(StoredEvent event) {
-        var before = told.computeIfAbsent(event.entity(), entity -> new LinkedHashMap<>())
+    private void receive(StoredEvent event) {
+        var before = delivered.computeIfAbsent(event.entity(), entity -> new LinkedHashMap<>())
                 .putIfAbsent(event.revision(), event);
         if (before == null) events++;
         else assertThat(event).isEqualTo(before);

@@ -114,7 +114,7 @@ final class JournalTest {
         assertThat(outcomes.find(id, "~other").join()).isEmpty();
     }
 
-    /** As when a busy entity has moved, and all commands that waited for it are sent again. */
+    /** This happens when a busy entity has moved, and all commands that waited for it are sent again. */
     @Test
     void generated_keys_that_arrive_during_a_search_are_searched_together() {
         var events = new ArrayList<EventRecord>();

@@ -245,7 +245,7 @@ final class SqliteStoreTest extends EventStoreConformance {
         tamper("UPDATE event SET record = CAST('TWO' AS BLOB) WHERE revision = 2");
         for (var max : List.of(1, 100)) {
             var reader = FeedReader.from(client.store(), "", max);
-            reader.readToEnd(FEED_PATIENCE);
+            reader.readToEnd(FEED_TIMEOUT);
             assertThat(reader.revisions("a")).containsExactly(1L, 3L);
             assertThat(reader.revisions("b")).containsExactly(1L);
             assertThat(reader.damaged()).singleElement().satisfies(damaged -> {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /** A blocking client of a store that uses strings as records. */
 public record StoreClient(EventStore store) {
     public static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     public AppendResult append(String entity, long expectedRevision, String writer, String... records) {
         return get(store.append(appendOf(entity, expectedRevision, writer, records)));
@@ -91,7 +91,7 @@ public record StoreClient(EventStore store) {
 
     public static <T> T get(CompletableFuture<T> future) {
         try {
-            return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
             throw new CompletionException(failed.getCause());
         } catch (TimeoutException | InterruptedException stuck) {
@@ -100,7 +100,7 @@ public record StoreClient(EventStore store) {
     }
 
     public static Throwable failureOf(CompletableFuture<?> future) {
-        assertThat(future).failsWithin(java.time.Duration.ofSeconds(PATIENCE_SECONDS));
+        assertThat(future).failsWithin(java.time.Duration.ofSeconds(TIMEOUT_SECONDS));
         return ScalaFutures.unwrap(future.handle((value, failure) -> failure).join());
     }
 }

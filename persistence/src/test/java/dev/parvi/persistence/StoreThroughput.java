@@ -30,7 +30,7 @@ final class StoreThroughput {
     private final long workNanos;
     private final long[] heads = new long[ENTITIES];
     private final boolean[] taken = new boolean[ENTITIES];
-    private final ExecutorService edge = Executors.newFixedThreadPool(2);
+    private final ExecutorService httpThreads = Executors.newFixedThreadPool(2);
     private final ByteString bytes = ByteString.copyFrom(new byte[150]);
     private final long[] latencies = new long[4_000_000];
     private final AtomicLong keys = new AtomicLong();
@@ -48,7 +48,7 @@ final class StoreThroughput {
             var throughput = new StoreThroughput(store, Long.parseLong(arguments[1]) * 1_000);
             for (var clients : Arrays.copyOfRange(arguments, 2, arguments.length))
                 System.out.println(throughput.measure(Integer.parseInt(clients)));
-            throughput.edge.shutdown();
+            throughput.httpThreads.shutdown();
         }
     }
 
@@ -60,7 +60,7 @@ final class StoreThroughput {
         var start = System.nanoTime();
         end = start + SECONDS * 1_000_000_000L;
         var done = new CountDownLatch(clients);
-        for (var client = 0; client < clients; client++) edge.execute(() -> next(done));
+        for (var client = 0; client < clients; client++) httpThreads.execute(() -> next(done));
         done.await();
         var seconds = (System.nanoTime() - start) / 1e9;
         cpu = system.getProcessCpuTime() - cpu;
@@ -97,7 +97,7 @@ final class StoreThroughput {
                     if (index < latencies.length) latencies[index] = System.nanoTime() - sent;
                     heads[entity]++;
                     give(entity);
-                    edge.execute(() -> next(done));
+                    httpThreads.execute(() -> next(done));
                 });
     }
 

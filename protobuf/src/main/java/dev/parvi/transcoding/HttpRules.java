@@ -86,7 +86,7 @@ public final class HttpRules {
         try {
             template = new TemplateParser(path).parse();
         } catch (BadTemplate bad) {
-            refuse(inWords(path) + " " + bad.fault().what(), bad.fault().instead());
+            refuse(describe(path) + " " + bad.fault().what(), bad.fault().instead());
             return;
         }
         var binding = new Binding(rpc, method, template, rule.getBody(), rule.getResponseBody(), idVariable);
@@ -97,7 +97,7 @@ public final class HttpRules {
         checkBody(binding);
         if (!rule.getResponseBody().isEmpty() && binding.responseField() == null)
             refuse(
-                    inWords(path) + " has the response body " + rule.getResponseBody() + ", which is not a field of "
+                    describe(path) + " has the response body " + rule.getResponseBody() + ", which is not a field of "
                             + rpc.getOutputType().getName(),
                     known(rpc.getOutputType()));
         bindings.add(binding);
@@ -106,12 +106,12 @@ public final class HttpRules {
     private void checkMethod(Binding binding) {
         if (binding.method().equals("GET") && !isQuery)
             refuse(
-                    inWords(binding) + " is a GET, but the rpc is a command",
+                    describe(binding) + " is a GET, but the rpc is a command",
                     "write post, put, patch or delete, or mark the rpc NO_SIDE_EFFECTS if it changes nothing");
         if (binding.hasBody()
                 && (binding.method().equals("GET") || binding.method().equals("DELETE")))
             refuse(
-                    inWords(binding) + " is a " + binding.method() + ", which has no body",
+                    describe(binding) + " is a " + binding.method() + ", which has no body",
                     "remove the body, so that its fields become query parameters, or use post");
     }
 
@@ -119,11 +119,11 @@ public final class HttpRules {
         var id = binding.template().variable(idVariable);
         if (id == null)
             refuse(
-                    inWords(binding) + " has no variable for the entity's id",
+                    describe(binding) + " has no variable for the entity's id",
                     "add {" + idVariable + "}, or set {id_variable: \"...\"} in the option (parvi.v1.entity)");
         else if (!binding.template().shape(id).equals("*"))
             refuse(
-                    inWords(binding) + " has an id of the form "
+                    describe(binding) + " has an id of the form "
                             + binding.template().shape(id) + ", but ids cannot contain a slash",
                     "write {" + idVariable + "}");
         var field = rpc.getInputType().findFieldByName(idVariable);
@@ -142,7 +142,7 @@ public final class HttpRules {
             var field = message.findFieldByName(names[i]);
             if (field == null) {
                 refuse(
-                        inWords(binding) + " has {" + fieldPath + "}, but " + message.getName() + " has no field "
+                        describe(binding) + " has {" + fieldPath + "}, but " + message.getName() + " has no field "
                                 + names[i],
                         known(message));
                 return;
@@ -150,7 +150,7 @@ public final class HttpRules {
             var fault = i + 1 == names.length ? faultOfLeaf(field) : faultOfParent(field);
             if (!fault.isEmpty()) {
                 refuse(
-                        inWords(binding) + " has {" + fieldPath + "}, but " + field.getFullName() + " " + fault,
+                        describe(binding) + " has {" + fieldPath + "}, but " + field.getFullName() + " " + fault,
                         "use a single number, string, bool, enum or bytes field");
                 return;
             }
@@ -174,11 +174,11 @@ public final class HttpRules {
         var field = binding.bodyField();
         if (field == null)
             refuse(
-                    inWords(binding) + " has the body " + binding.body() + ", which is not a field of "
+                    describe(binding) + " has the body " + binding.body() + ", which is not a field of "
                             + rpc.getInputType().getName(),
                     "write \"*\" for all fields, or one of them; " + known(rpc.getInputType()));
         else if (isInPath(binding, field.getName()))
-            refuse(inWords(binding) + " has " + binding.body() + " in the path and as body", "use it once");
+            refuse(describe(binding) + " has " + binding.body() + " in the path and as body", "use it once");
     }
 
     private static boolean isInPath(Binding binding, String field) {
@@ -191,11 +191,11 @@ public final class HttpRules {
         return names.isEmpty() ? message.getName() + " has no fields" : "known are " + String.join(", ", names);
     }
 
-    private String inWords(Binding binding) {
-        return inWords(binding.template().toString());
+    private String describe(Binding binding) {
+        return describe(binding.template().toString());
     }
 
-    private String inWords(String path) {
+    private String describe(String path) {
         return "the path \"" + path + "\" of rpc " + rpc.getName();
     }
 

@@ -37,7 +37,7 @@ class AnswerQueueTest {
     }
 
     @Test
-    void what_is_abandoned_is_handed_over_in_order_and_once() {
+    void abandoned_commands_are_passed_on_in_order_and_once() {
         add("add", 1);
         add("query", 0);
 

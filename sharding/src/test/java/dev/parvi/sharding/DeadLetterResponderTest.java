@@ -44,7 +44,7 @@ class DeadLetterResponderTest {
     static void start() {
         var listens = new TestKit(SYSTEM);
         SYSTEM.actorOf(DeadLetterResponder.props(new Attempts()));
-        // It has subscribed once it has answered the first.
+        // The actor has subscribed once it has answered the first message.
         listens.awaitAssert(SOON, () -> {
             SYSTEM.deadLetters().tell(command("warm", "Add", 1, "k"), listens.getRef());
             listens.expectMsgClass(Duration.ofMillis(200), EntityReply.class);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One actor that deletes its entity, and a journal that the test holds in its hand. */
+/** Tests the deletion of an entity with one actor and a journal that the test controls. */
 class DeletionTest {
     private static final Duration AT_ONCE = Duration.ofMillis(100);
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** One actor and a journal that the test holds in its hand. */
+/** Tests one actor with a journal that the test controls. */
 class EntityActorTest {
     @TempDir
     Path snapshots;
@@ -181,7 +181,7 @@ class EntityActorTest {
     }
 
     @Test
-    void a_retry_while_the_first_attempt_is_being_stored_waits_and_gets_the_same() {
+    void a_retry_while_the_first_attempt_is_being_stored_waits_and_gets_the_same_outcome() {
         journal.hold();
         var entity = spawn("a");
         entity.tell(delivered(command("a", "Add", 5, "k1")), caller.getRef());
@@ -195,7 +195,7 @@ class EntityActorTest {
     }
 
     @Test
-    void a_refused_write_ends_the_actor_and_every_waiting_caller_hears_that_nothing_was_stored() {
+    void a_refused_write_stops_the_actor_and_reports_to_all_waiting_callers_that_nothing_was_stored() {
         journal.hold();
         var entity = spawn("a");
         caller.watch(entity);
@@ -212,7 +212,7 @@ class EntityActorTest {
     }
 
     @Test
-    void a_command_whose_events_the_store_never_takes_is_rejected_and_those_after_it_may_be_sent_again() {
+    void a_command_whose_events_the_store_never_accepts_is_rejected_and_later_ones_may_be_retried() {
         journal.hold();
         var entity = spawn("a");
         tell(entity, "Add", 5);
@@ -257,7 +257,7 @@ class EntityActorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"b", "A", "a/b", "ä \u0000"})
-    void an_entity_that_was_not_asked_does_not_answer(String id) {
+    void an_entity_does_not_answer_a_command_for_another_entity(String id) {
         var entity = spawn("a");
         entity.tell(delivered(command(id, "Add", 1, "")), caller.getRef());
 
@@ -328,7 +328,7 @@ class EntityActorTest {
     }
 
     @Test
-    void an_entity_that_cannot_replay_says_why_and_tries_again_later() {
+    void an_entity_that_cannot_replay_reports_the_reason_and_retries_later() {
         journal.store(event(Ledger.cursed(13)));
         var first = spawn("a");
         tell(first, "Add", 1);
@@ -345,13 +345,13 @@ class EntityActorTest {
     }
 
     @Test
-    void damage_in_the_store_quarantines_and_a_store_that_is_away_does_not() {
+    void damaged_data_causes_a_quarantine_and_an_unavailable_store_does_not() {
         journal.store(event(Ledger.added(1)));
         journal.failReplay(new IllegalStateException("record 7 is damaged"));
         endOf(spawn("a"));
         assertThat(node.quarantine().reason("ledger/a")).isEqualTo("record 7 is damaged");
 
-        journal.failReplay(new NotServing("the store is away"));
+        journal.failReplay(new NotServing("the store is unavailable"));
         endOf(spawn("b"));
         assertThat(node.quarantine().reason("ledger/b")).isNull();
     }
@@ -368,11 +368,11 @@ class EntityActorTest {
             entity.tell(
                     delivered(cursed.withTrace("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")),
                     caller.getRef());
-            // In the mailbox together, so that one thread most likely decides both.
+            // Both commands are in the mailbox together, so that one thread most likely decides both.
             entity.tell(delivered(cursed), caller.getRef());
             outcome();
             outcome();
-            // A line is written behind its answer; the next answer says that it was.
+            // A line is logged after its reply, so the next reply proves that it was written.
             tell(entity, "Add", 1);
             completed();
 

@@ -41,7 +41,7 @@ class EntityThreadsTest {
     }
 
     @Test
-    void there_are_never_more_threads_than_the_most_and_later_the_usual_ones_again() {
+    void the_pool_never_exceeds_its_maximum_and_later_shrinks_to_its_usual_size() {
         block(3 * MOST);
         await().atMost(Duration.ofMinutes(1)).until(() -> blocked.get() == MOST);
         assertThat(threads.getPoolSize()).isEqualTo(MOST);
@@ -52,7 +52,7 @@ class EntityThreadsTest {
     }
 
     @Test
-    void a_task_that_waits_for_others_of_the_common_pool_runs_none_of_this_one() {
+    void a_task_that_waits_for_the_common_pool_runs_no_tasks_of_this_pool() {
         threads.execute(() -> {
             assertThat(ForkJoinTask.inForkJoinPool()).isFalse();
             blocked.incrementAndGet();

@@ -61,7 +61,7 @@ class EnvelopeSerializerTest {
     }
 
     @Test
-    void every_outcome_arrives_as_what_it_is() throws NotSerializableException {
+    void every_outcome_keeps_its_type() throws NotSerializableException {
         var completed =
                 new CommandOutcome.Completed(3, Total.newBuilder().setTotal(9).build(), true, true);
 
@@ -103,7 +103,7 @@ class EnvelopeSerializerTest {
     }
 
     @Test
-    void an_answer_of_a_newer_release_is_unknown_and_never_done() throws NotSerializableException {
+    void a_reply_of_a_newer_release_is_an_unknown_outcome_and_never_a_success() throws NotSerializableException {
         var reply = CommandReply.newBuilder()
                 .setEntityType("ledger")
                 .setEntityId("a")
@@ -115,7 +115,7 @@ class EnvelopeSerializerTest {
     }
 
     @Test
-    void what_is_not_a_message_of_ours_is_refused_by_name() {
+    void a_foreign_message_is_refused_with_its_name() {
         assertThatThrownBy(() -> serializer().fromBinary(new byte[0], "x.Y")).hasMessageContaining("x.Y");
         assertThatThrownBy(() -> serializer().fromBinary(new byte[] {-1}, "parvi.v1.CommandReply"))
                 .isInstanceOf(NotSerializableException.class);

@@ -25,7 +25,10 @@ import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Retries that come after the entity has forgotten their outcome: ten commands later, where it remembers four. */
+/**
+ * Tests retries whose outcome is no longer in memory: they arrive ten commands later, and the entity keeps four
+ * outcomes.
+ */
 class ForgottenKeyTest {
     private static final int COMMANDS = 10;
 
@@ -59,7 +62,7 @@ class ForgottenKeyTest {
         assertThat(journal.stored()).hasSize(COMMANDS);
     }
 
-    /** The negative control: this is what happens where nobody looks. */
+    /** Negative control: shows what happens without the look-up. */
     @Test
     void without_an_archive_it_would_be_applied_again() {
         var entity = spawn((id, key) -> CompletableFuture.completedFuture(Optional.empty()));
@@ -106,7 +109,7 @@ class ForgottenKeyTest {
 
     @Test
     void a_key_that_cannot_be_looked_up_is_not_decided() {
-        var entity = spawn((id, key) -> CompletableFuture.failedFuture(new NotServing("the store is away")));
+        var entity = spawn((id, key) -> CompletableFuture.failedFuture(new NotServing("the store is unavailable")));
         sendAll(entity);
         receiveAll();
 

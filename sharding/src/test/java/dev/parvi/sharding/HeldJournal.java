@@ -15,7 +15,7 @@ import scala.collection.JavaConverters;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 
-/** A journal in memory whose writes a test holds back, lets go or fails. One test uses it at a time. */
+/** An in-memory journal whose writes a test holds, releases or fails. One test uses it at a time. */
 public final class HeldJournal extends AsyncWriteJournal {
     private static volatile Control control = new Control();
 
@@ -46,7 +46,7 @@ public final class HeldJournal extends AsyncWriteJournal {
         return Futures.successful(control.head());
     }
 
-    /** What the test sees and decides. Holds the events of one entity. */
+    /** Lets the test observe and control the journal. Holds the events of one entity. */
     static final class Control {
         private final List<PersistentRepr> stored = new ArrayList<>();
         private final List<Write> held = new ArrayList<>();
@@ -63,7 +63,7 @@ public final class HeldJournal extends AsyncWriteJournal {
             return stored.isEmpty() ? 0 : stored.get(stored.size() - 1).sequenceNr();
         }
 
-        /** The next deletion is not answered until it is let go. */
+        /** The next deletion is not answered until it is released. */
         synchronized void holdDeletion() {
             heldDeletion = Futures.promise();
         }
@@ -83,7 +83,7 @@ public final class HeldJournal extends AsyncWriteJournal {
             return heldDeletion == null ? Futures.successful(null) : heldDeletion.future();
         }
 
-        /** The outcome stored with this key, as the real store would find it. */
+        /** Returns the outcome stored with this key, as the real store would. */
         synchronized Optional<OutcomeRecord> outcome(String key) {
             return stored.stream()
                     .map(event -> ((EventRecord) event.payload()).getOutcome())
@@ -95,7 +95,7 @@ public final class HeldJournal extends AsyncWriteJournal {
             isHolding = true;
         }
 
-        /** How many events each write that waits now wants to store. */
+        /** Returns the number of events in each waiting write. */
         synchronized List<Integer> held() {
             return held.stream().map(write -> write.events().size()).toList();
         }
@@ -116,7 +116,7 @@ public final class HeldJournal extends AsyncWriteJournal {
             take().forEach(write -> write.promise().failure(cause));
         }
 
-        /** As a store whose fence another owner holds: nothing of it is stored. */
+        /** Fails the write as if it were fenced: none of its events is stored. */
         synchronized void refuse(Exception cause) {
             held.forEach(write -> write.promise().failure(cause));
             held.clear();

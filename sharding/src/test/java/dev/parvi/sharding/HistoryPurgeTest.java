@@ -34,7 +34,7 @@ class HistoryPurgeTest {
     }
 
     @Test
-    void snapshots_are_removed_when_none_is_on_its_way_any_more() {
+    void snapshots_are_removed_when_none_is_being_written() {
         removal.onSnapshotBegun();
         removal.onSnapshotBegun();
         removal.begins();
@@ -60,7 +60,7 @@ class HistoryPurgeTest {
     }
 
     @Test
-    void who_waits_is_bounded() {
+    void the_number_of_waiting_callers_is_bounded() {
         for (var n = 0; n < 1_000; n++) assertThat(removal.await(ANSWER)).isTrue();
         assertThat(removal.await(ANSWER)).isFalse();
     }

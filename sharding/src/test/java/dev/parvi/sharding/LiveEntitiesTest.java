@@ -103,7 +103,7 @@ class LiveEntitiesTest {
     }
 
     @Test
-    void the_share_of_an_entity_is_of_all_commands_of_its_node() {
+    void the_share_of_an_entity_is_relative_to_all_commands_of_its_node() {
         live.begin("account/a", ActorRef.noSender());
         live.onAnswered(answered("account/a"));
         for (var n = 0; n < 3; n++) live.onAnswered(answered("account/other"));

@@ -54,7 +54,7 @@ class LocalQueriesTest {
     }
 
     @Test
-    void a_query_that_does_not_end_takes_one_thread_at_most_and_is_given_up() {
+    void an_endless_query_occupies_at_most_one_thread_and_times_out() {
         entity.onStored(2, TWO, 0, 0);
         var endless = ask();
 

@@ -57,7 +57,7 @@ class NodeThreadsTest {
     }
 
     @Test
-    void what_waits_for_a_thread_leaves_it_before_code_runs_there() throws InterruptedException {
+    void a_waiting_task_moves_to_another_thread_before_entity_code_runs() throws InterruptedException {
         var isRun = new CountDownLatch(1);
         node.execute(() -> entities.execute(() -> {
             node.execute(isRun::countDown);
@@ -69,7 +69,7 @@ class NodeThreadsTest {
     }
 
     @Test
-    void a_task_that_waits_for_the_next_one_gets_it() {
+    void a_task_that_waits_for_its_successor_does_not_deadlock() {
         var isRun = new CompletableFuture<Boolean>();
         node.execute(() -> {
             var next = new CompletableFuture<Boolean>();

@@ -27,7 +27,7 @@ class PendingCommandTest {
     }
 
     @Test
-    void the_time_of_a_look_up_that_has_the_answer_is_neither_the_code_s_nor_the_store_s() {
+    void a_successful_look_up_counts_as_neither_code_time_nor_store_time() {
         pending.times().onLookedUp(15 * SECOND);
 
         assertThat(loggedAt(15 * SECOND))

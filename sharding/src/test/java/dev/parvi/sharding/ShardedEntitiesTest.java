@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A cluster of one, with the whole of sharding running. */
+/** Tests all of sharding in a single-node cluster. */
 class ShardedEntitiesTest {
     private static final ActorSystem SYSTEM = ActorSystem.create(
             "sharded",
@@ -82,14 +82,14 @@ class ShardedEntitiesTest {
     }
 
     @Test
-    void an_idle_entity_leaves_memory_and_comes_back_as_it_was() {
+    void an_idle_entity_is_passivated_and_recovers_its_state() {
         ask("idle", "Add", 5, "k1");
         await().atMost(Duration.ofSeconds(60)).until(() -> ENTITIES.counts().live() == 0);
 
         assertThat(ask("idle", "Add", 5, "k1")).isEqualTo(new Completed(1, total(5), true));
     }
 
-    /** Most of its commands do not go through its shard, which tells from them who is idle. */
+    /** Most of its commands bypass the shard, which detects idle entities by the messages that it delivers. */
     @Test
     void a_busy_entity_stays_in_memory() {
         ask("busy", "Read", 0, "");
@@ -137,9 +137,9 @@ class ShardedEntitiesTest {
         await().atMost(Duration.ofSeconds(60)).until(() -> ENTITIES.counts().live() <= 1_000);
     }
 
-    /** Its shard knows little of what is sent without it, and puts it out of memory for others. */
+    /** The shard does not see direct calls, so it passivates the entity in favour of others. */
     @Test
-    void a_busy_entity_that_makes_room_loses_no_command() {
+    void a_busy_entity_that_is_evicted_loses_no_command() {
         var recovered = ENTITIES.counts().recovered();
         var others = CompletableFuture.runAsync(() -> {
             for (var n = 0; n < 1_500; n++) ask("other-" + n, "Read", 0, "");
@@ -157,7 +157,7 @@ class ShardedEntitiesTest {
     }
 
     @Test
-    void a_deadline_in_the_past_is_not_sent() {
+    void a_command_whose_deadline_has_passed_is_not_sent() {
         var past = command(
                 "late", "Add", 1, "", EntityCommand.ANY_REVISION, Instant.now().minusMillis(1));
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ShardingSettingsTest {
     @Test
-    void the_defaults() {
+    void the_defaults_are_those_of_reference_conf() {
         assertThat(ShardingSettings.from(ConfigFactory.load()))
                 .isEqualTo(new ShardingSettings(
                         128,
@@ -26,7 +26,7 @@ class ShardingSettingsTest {
     }
 
     @Test
-    void every_key_maps() {
+    void every_key_is_read() {
         var config = ConfigFactory.parseString("""
                 parvi.sharding {
                   shards = 1, attempt-timeout = 2ms, passivate-after = 3ms, live-entities-max = 4, snapshot-every = 5
@@ -58,7 +58,7 @@ class ShardingSettingsTest {
         "outcome-age-max, 0s",
         "shards, many"
     })
-    void a_wrong_value_names_its_key(String key, String value) {
+    void an_invalid_value_is_reported_with_its_key(String key, String value) {
         var config = ConfigFactory.parseString("parvi.sharding." + key + " = " + value)
                 .withFallback(ConfigFactory.load());
 

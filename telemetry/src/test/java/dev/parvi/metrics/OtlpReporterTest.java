@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 class OtlpReporterTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    private final List<ExportMetricsServiceRequest> told = new CopyOnWriteArrayList<>();
+    private final List<ExportMetricsServiceRequest> received = new CopyOnWriteArrayList<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private final CountDownLatch held = new CountDownLatch(1);
     private volatile boolean isSlow;
@@ -50,7 +50,7 @@ class OtlpReporterTest {
         collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         collector.createContext("/v1/metrics", exchange -> {
             if (isSlow) awaitHeld();
-            told.add(ExportMetricsServiceRequest.parseFrom(exchange.getRequestBody()));
+            received.add(ExportMetricsServiceRequest.parseFrom(exchange.getRequestBody()));
             exchange.sendResponseHeaders(200, -1);
             exchange.close();
         });
@@ -95,11 +95,11 @@ class OtlpReporterTest {
         type.onTaken(TimeUnit.MICROSECONDS.toNanos(500));
         type.onTaken(TimeUnit.MILLISECONDS.toNanos(50));
         type.onStarted();
-        awaitTold("parvi.entities.live", "told", metric -> metric.getGauge().getDataPointsCount() > 0);
+        awaitDelivered("parvi.entities.live", "told", metric -> metric.getGauge().getDataPointsCount() > 0);
         // Recorded in a later interval.
         type.onTaken(TimeUnit.MILLISECONDS.toNanos(200));
 
-        var stages = awaitTold(
+        var stages = awaitDelivered(
                 "parvi.entity.stage.duration",
                 "told",
                 metric -> metric.getHistogram().getDataPointsList().stream().anyMatch(point -> point.getCount() == 3));
@@ -128,11 +128,11 @@ class OtlpReporterTest {
     void counters_are_monotonic_sums_with_the_name_of_the_node() {
         EntityMetrics.of("counted").onStopped(EntityMetrics.End.PASSIVATED);
 
-        var stopped = awaitTold("parvi.entities.stopped", "counted", Metric::hasSum);
+        var stopped = awaitDelivered("parvi.entities.stopped", "counted", Metric::hasSum);
 
         assertThat(stopped.getSum().getIsMonotonic()).isTrue();
         assertThat(stopped.getUnit()).isEmpty();
-        assertThat(told.get(0).getResourceMetrics(0).getResource().getAttributesList())
+        assertThat(received.get(0).getResourceMetrics(0).getResource().getAttributesList())
                 .extracting(KeyValue::getKey)
                 .contains("service.name", "service.instance.id", "service.version");
     }
@@ -149,7 +149,7 @@ class OtlpReporterTest {
     @Test
     void a_skipped_interval_is_exported_at_the_end() {
         page.close();
-        told.clear();
+        received.clear();
         isSlow = true;
         var reporter =
                 new OtlpReporter(url() + "/v1/metrics", Resource.empty(), new Buckets(List.of(), List.of(), List.of()));
@@ -160,11 +160,11 @@ class OtlpReporterTest {
 
         reporter.stop();
 
-        assertThat(told).hasSize(2);
+        assertThat(received).hasSize(2);
     }
 
     @Test
-    void a_silent_collector_gets_one_request_at_a_time_and_all_data_later() throws InterruptedException {
+    void an_unresponsive_collector_gets_one_request_at_a_time_and_all_data_later() throws InterruptedException {
         isSlow = true;
         await().atMost(SOON).until(() -> waiting.get() == 1);
         EntityMetrics.of("late").onStopped(EntityMetrics.End.FAILED);
@@ -174,13 +174,13 @@ class OtlpReporterTest {
         isSlow = false;
         held.countDown();
 
-        var stopped = awaitTold("parvi.entities.stopped", "late", Metric::hasSum);
+        var stopped = awaitDelivered("parvi.entities.stopped", "late", Metric::hasSum);
 
         assertThat(stopped.getSum().getDataPointsList())
                 .anySatisfy(point -> assertThat(point.getAsDouble()).isEqualTo(1));
     }
 
-    private Metric awaitTold(String name, String type, Predicate<Metric> isMeant) {
+    private Metric awaitDelivered(String name, String type, Predicate<Metric> isMeant) {
         return await().atMost(SOON)
                 .until(() -> find(name, type).filter(isMeant), Optional::isPresent)
                 .orElseThrow();
@@ -188,7 +188,7 @@ class OtlpReporterTest {
 
     /** Returns the latest value. */
     private Optional<Metric> find(String name, String type) {
-        return told.stream()
+        return received.stream()
                 .flatMap(request -> request.getResourceMetricsList().stream())
                 .flatMap(node -> node.getScopeMetricsList().stream())
                 .flatMap(scope -> scope.getMetricsList().stream())

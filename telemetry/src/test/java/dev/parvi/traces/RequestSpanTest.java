@@ -70,11 +70,11 @@ class RequestSpanTest {
 
     @Test
     void the_settings_determine_the_sampling_rate() {
-        assertThat(isToldWith(1)).isTrue();
-        assertThat(isToldWith(0)).isFalse();
+        assertThat(isExportedWith(1)).isTrue();
+        assertThat(isExportedWith(0)).isFalse();
     }
 
-    private static boolean isToldWith(double sample) {
+    private static boolean isExportedWith(double sample) {
         try (var traces = Traces.open(new TracesSettings(collector(), sample), "node-1", "1")) {
             return EntitySpans.areWanted(
                     RequestSpan.begin("account", "a", "Deposit", "").traceparent());

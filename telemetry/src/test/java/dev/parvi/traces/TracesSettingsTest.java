@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TracesSettingsTest {
-    private static final Collector NOBODY = new Collector("");
+    private static final Collector NO_COLLECTOR = new Collector("");
 
     @Test
     void nothing_is_exported_by_default() {
@@ -21,6 +21,6 @@ class TracesSettingsTest {
     @ParameterizedTest
     @ValueSource(doubles = {-0.1, 1.1, Double.POSITIVE_INFINITY})
     void the_sampling_rate_is_between_0_and_1(double sample) {
-        assertThatThrownBy(() -> new TracesSettings(NOBODY, sample)).hasMessageContaining("parvi.traces.sample");
+        assertThatThrownBy(() -> new TracesSettings(NO_COLLECTOR, sample)).hasMessageContaining("parvi.traces.sample");
     }
 }

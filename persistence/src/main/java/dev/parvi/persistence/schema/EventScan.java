@@ -23,7 +23,7 @@ final class EventScan {
     private static final int PAGE = 1_000;
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
     /** A search may take hours, so a short failure of the store must not end it. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
@@ -65,7 +65,7 @@ final class EventScan {
         while (!isLast && examples.size() < max && System.nanoTime() - begin < timeMax.toNanos()) {
             var at = cursor;
             var page = UnusableStore.retryFor(
-                    () -> StoreReads.get(store.feed(Slices.ALL, type.name() + "/", at, PAGE)), PATIENCE);
+                    () -> StoreReads.get(store.feed(Slices.ALL, type.name() + "/", at, PAGE)), TIMEOUT);
             for (var stored : page.events())
                 for (var what : misread.apply(StoredEvents.record(stored)))
                     examples.putIfAbsent(what, stored.entity() + " at revision " + stored.revision());

@@ -18,8 +18,8 @@ final class StoreReads {
         } catch (ExecutionException failure) {
             var cause = failure.getCause() == null ? failure : failure.getCause();
             throw new UnusableStore("the schemas of its events cannot be compared: " + cause.getMessage(), cause);
-        } catch (TimeoutException silence) {
-            throw new UnusableStore("the store did not respond within " + SECONDS_MAX + " s", silence);
+        } catch (TimeoutException noResponse) {
+            throw new UnusableStore("the store did not respond within " + SECONDS_MAX + " s", noResponse);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new UnusableStore("the node was stopped while it compared the schemas of its events", interrupted);

@@ -149,7 +149,9 @@ public final class StoredIndexes {
         return Fingerprint.find(entity).orElse(ByteString.EMPTY);
     }
 
-    /** Records how far a build is. Returns false, and stores nothing, if the state has changed since it was read. */
+    /**
+     * Records the progress of a build. Returns false, and stores nothing, if the state has changed since it was read.
+     */
     public boolean onProgress(EventStore store, Entity<?, ?> entity, String cursor, long done) {
         return replace(
                 store,

@@ -63,7 +63,7 @@ final class Stores {
         requireAppended(begin(store, entity, get(store.head(entity)), writer, events, bytes));
     }
 
-    /** All at once, so that the store needs few commits. */
+    /** Appends concurrently, so that the store needs few commits. */
     private static List<CompletableFuture<AppendResult>> begin(
             EventStore store, String entity, long head, String writer, int events, int bytes) {
         var results = new ArrayList<CompletableFuture<AppendResult>>();

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class TransferThroughput {
     private static final int EVENTS_AN_ENTITY = 100;
     private static final int PAYLOAD_BYTES = 100;
-    private static final int UNDER_WAY = 256;
+    private static final int IN_FLIGHT = 256;
 
     private TransferThroughput() {}
 
@@ -62,7 +62,7 @@ public final class TransferThroughput {
         List<CompletableFuture<AppendResult>> running = new ArrayList<>();
         for (var n = 0; n < events / EVENTS_AN_ENTITY; n++) {
             running.add(store.append(new Append("account/" + n, 0, "w", records)));
-            if (running.size() < UNDER_WAY) continue;
+            if (running.size() < IN_FLIGHT) continue;
             running.forEach(CompletableFuture::join);
             running.clear();
         }

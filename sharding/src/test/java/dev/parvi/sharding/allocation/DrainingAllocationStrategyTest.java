@@ -47,12 +47,12 @@ final class DrainingAllocationStrategyTest {
     }
 
     @Test
-    void the_next_shard_goes_when_the_last_one_has_its_new_place() {
+    void the_next_shard_moves_when_the_last_one_is_allocated() {
         leaving.add(goes);
         assertThat(next(regions("1 2", "3"))).containsExactly("1");
         assertThat(next(regions("1 2", "3"), "1")).as("it is moving").isEmpty();
         assertThat(next(regions("2", "3")))
-                .as("it has left, and has no place yet")
+                .as("it was handed off, and is not allocated yet")
                 .isEmpty();
         assertThat(next(regions("2", "3 1"))).containsExactly("2");
         assertThat(next(regions("", "3 1 2"))).as("all have left").isEmpty();
@@ -60,7 +60,7 @@ final class DrainingAllocationStrategyTest {
     }
 
     @Test
-    void a_shard_without_a_place_does_not_hold_up_the_others_for_ever() {
+    void an_unallocated_shard_does_not_block_the_others_for_ever() {
         leaving.add(goes);
         assertThat(next(regions("1 2", ""))).containsExactly("1");
         nanos += Duration.ofSeconds(3).toNanos();
@@ -68,13 +68,13 @@ final class DrainingAllocationStrategyTest {
     }
 
     @Test
-    void who_leaves_gets_no_shards_unless_all_do() {
+    void leaving_nodes_get_no_shards_unless_all_nodes_leave() {
         leaving.add(goes);
         allocate(regions("", "1"));
         leaving.add(stays);
         allocate(regions("", "1"));
         assertThat(usual.asked).containsExactly(Set.of(stays), Set.of(goes, stays));
-        assertThat(next(regions("1", "2"))).as("nobody could take them").isEmpty();
+        assertThat(next(regions("1", "2"))).as("no node could take them").isEmpty();
     }
 
     @Test
@@ -116,7 +116,7 @@ final class DrainingAllocationStrategyTest {
         return scala.collection.immutable.Map.from(CollectionConverters.asScala(new HashMap<>(regions)));
     }
 
-    /** Remembers among which regions it was to choose. */
+    /** Records the regions from which it had to choose. */
     private static final class Usual extends AbstractShardAllocationStrategy {
         final List<Set<ActorRef>> asked = new ArrayList<>();
 

@@ -31,7 +31,7 @@ import scala.collection.immutable.Set$;
 import scala.collection.immutable.TreeSet$;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Replaces all nodes of a cluster, one after the other, as Kubernetes does; with Pekko's own strategy behind ours. */
+/** Replaces all nodes of a cluster one after the other, as Kubernetes does. Our strategy delegates to Pekko's own. */
 final class RollingUpdateTest {
     private static final int NODES = 5;
     private static final int SHARDS = 50;
@@ -67,8 +67,8 @@ final class RollingUpdateTest {
     private void replace(int node, String version) {
         var region = region(node);
         members.remove(region);
-        var homeless = requireNonNull(shards.remove(region));
-        homeless.forEach(this::allocate);
+        var unallocated = requireNonNull(shards.remove(region));
+        unallocated.forEach(this::allocate);
         join(node, version);
     }
 

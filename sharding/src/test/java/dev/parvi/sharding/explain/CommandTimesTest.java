@@ -17,7 +17,7 @@ class CommandTimesTest {
     private final CommandTimes times = new CommandTimes("account/a", "Deposit", TRACEPARENT, DELIVERED, TAKEN);
 
     @Test
-    void a_command_whose_key_is_looked_for_spends_its_time_there() {
+    void the_look_up_time_grows_while_the_key_is_looked_up() {
         var view = viewAt(TAKEN + 50 * MILLI);
 
         assertThat(view.getStage()).isEqualTo(Stage.LOOK_UP);
@@ -25,7 +25,7 @@ class CommandTimesTest {
     }
 
     @Test
-    void a_command_in_its_code_spends_its_time_there_until_now() {
+    void the_code_time_grows_while_the_code_runs() {
         times.onDeciding(TAKEN + 20 * MILLI);
 
         var view = viewAt(TAKEN + 3_020 * MILLI);
@@ -36,7 +36,7 @@ class CommandTimesTest {
     }
 
     @Test
-    void a_command_that_is_being_stored_spends_its_time_there_until_now() {
+    void the_store_time_grows_while_the_command_is_being_stored() {
         times.onDeciding(TAKEN);
         times.onDecided(TAKEN + 5 * MILLI);
 
@@ -44,7 +44,7 @@ class CommandTimesTest {
     }
 
     @Test
-    void what_is_answered_grows_no_more() {
+    void the_times_of_an_answered_command_no_longer_grow() {
         times.onDeciding(TAKEN);
         times.onDecided(TAKEN + 5 * MILLI);
         times.onAnswered("ok", TAKEN + 9 * MILLI);
@@ -58,7 +58,7 @@ class CommandTimesTest {
     }
 
     @Test
-    void a_command_that_a_look_up_answers_takes_no_code() {
+    void a_command_that_a_look_up_answers_has_no_code_time() {
         times.onLookedUp(TAKEN + 40 * MILLI);
         times.onAnswered("replayed", TAKEN + 41 * MILLI);
 
@@ -66,7 +66,7 @@ class CommandTimesTest {
     }
 
     @Test
-    void a_command_that_is_refused_while_its_key_is_looked_for_spent_its_time_there() {
+    void a_command_that_is_refused_during_its_look_up_has_spent_its_time_there() {
         times.onAnswered("not-serving", TAKEN + 40 * MILLI);
 
         assertThat(millis(viewAt(TAKEN + 100 * MILLI))).containsExactly(10, 40, 0, 0);

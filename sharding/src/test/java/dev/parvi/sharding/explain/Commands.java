@@ -1,12 +1,12 @@
 package dev.parvi.sharding.explain;
 
-/** Commands that took what a test says. */
+/** Creates commands with given durations. */
 final class Commands {
     static final long MILLI = 1_000_000;
 
     private Commands() {}
 
-    /** One that is answered now, and took so many milliseconds in each stage. */
+    /** Returns a command that was just answered, with these milliseconds in each stage. */
     static CommandTimes answered(String entity, long mailbox, long lookUp, long code, long store) {
         var end = System.nanoTime();
         var decided = end - store * MILLI;

@@ -28,7 +28,7 @@ class DiagnosisTest {
             .setStored(StoredEntity.newBuilder().setRevision(3));
 
     @Test
-    void nothing_is_wrong_with_an_entity_that_is_well_or_asleep() {
+    void a_healthy_or_passivated_entity_has_no_findings() {
         assertThat(codes()).isEmpty();
         known.addNodes(owner(live(answered("account/alice", 1, 0, 1, 20))));
         assertThat(codes()).isEmpty();
@@ -46,7 +46,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void code_that_does_not_come_back_is_found() {
+    void code_that_hangs_is_found() {
         known.addNodes(owner(live(stuck(Stage.CODE))));
 
         assertThat(codes()).containsExactly("slow-code");
@@ -61,14 +61,14 @@ class DiagnosisTest {
     }
 
     @Test
-    void a_store_that_does_not_come_back_is_found() {
+    void a_store_that_hangs_is_found() {
         known.addNodes(owner(live(stuck(Stage.STORE))));
 
         assertThat(codes()).containsExactly("slow-store");
     }
 
     @Test
-    void a_look_up_that_does_not_come_back_is_found() {
+    void a_look_up_that_hangs_is_found() {
         known.addNodes(owner(live(stuck(Stage.LOOK_UP))));
 
         assertThat(codes()).containsExactly("slow-look-up");
@@ -104,14 +104,14 @@ class DiagnosisTest {
     }
 
     @Test
-    void an_entity_is_hot_if_commands_wait_for_nothing_but_their_turn() {
+    void an_entity_is_hot_if_commands_wait_only_in_its_mailbox() {
         known.addNodes(owner(live(thrice(60, 1, 5))));
 
         assertThat(codes()).containsExactly("hot-entity");
     }
 
     @Test
-    void commands_that_waited_until_it_was_read_do_not_make_it_hot() {
+    void commands_that_waited_for_the_recovery_do_not_make_an_entity_hot() {
         var read = System.currentTimeMillis() + 1_000;
         known.addNodes(owner(live(thrice(60, 1, 5)).setSince(Timestamps.fromMillis(read))));
 
@@ -127,7 +127,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void an_entity_is_hot_if_most_of_a_busy_node_s_commands_are_its() {
+    void an_entity_is_hot_if_it_gets_most_commands_of_a_busy_node() {
         known.addNodes(owner(live(answered("account/alice", 0, 0, 0, 5))
                 .setShare(0.6)
                 .setCommandsPerSecond(500)
@@ -166,7 +166,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void a_silent_node_may_own_the_shard() {
+    void an_unresponsive_node_may_own_the_shard() {
         known.addSilent("pekko://parvi@127.0.0.1:25522")
                 .addNodes(NodeView.newBuilder().setShardsUnknown(true));
 
@@ -174,7 +174,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void who_is_missing_does_not_matter_to_a_shard_that_has_an_owner() {
+    void missing_nodes_do_not_matter_if_the_shard_has_an_owner() {
         known.addSilent("pekko://parvi@127.0.0.1:25522").addNodes(owner(live()));
 
         assertThat(codes()).isEmpty();
@@ -190,7 +190,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void one_that_leaves_is_no_second_owner() {
+    void a_stopping_entity_is_not_a_second_owner() {
         known.addNodes(owner(live())).addNodes(owner(live().setPhase(Phase.LEAVING)));
 
         assertThat(codes()).isEmpty();
@@ -216,7 +216,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void a_silent_store_and_a_large_state_are_found() {
+    void an_unresponsive_store_and_a_large_state_are_found() {
         known.addNodes(owner(live().setStateBytes(2 << 20)))
                 .setStored(StoredEntity.newBuilder().setProblem("no answer within 3 s"));
 
@@ -241,7 +241,7 @@ class DiagnosisTest {
         return live;
     }
 
-    /** Three seconds ago it came into this stage. */
+    /** The command entered this stage three seconds ago. */
     private static CommandTimes stuck(Stage stage) {
         var then = System.nanoTime() - 3_000 * MILLI;
         var times = new CommandTimes("account/alice", "Deposit", "", then, then);

@@ -16,7 +16,7 @@ class LastCommandsTest {
     private final LastCommands last = new LastCommands();
 
     @Test
-    void an_answered_command_looks_as_before() {
+    void an_answered_command_keeps_its_data() {
         var command = command(0);
         last.add(command);
         command.onDeciding(3_000);

@@ -16,7 +16,7 @@ class RecentCommandsTest {
     private final long start = System.nanoTime();
 
     @Test
-    void what_is_older_than_ten_seconds_counts_no_more() {
+    void commands_older_than_ten_seconds_are_not_counted() {
         recent.add(answered("account/a", 0, 0, 1, 0));
 
         assertThat(recent.sample(System.nanoTime()).of("account/a")).isEqualTo(1);
@@ -24,7 +24,7 @@ class RecentCommandsTest {
     }
 
     @Test
-    void a_rate_is_over_ten_seconds_or_since_the_node_is_there() {
+    void a_rate_covers_ten_seconds_or_the_uptime_of_the_node() {
         for (var n = 0; n < 100; n++) recent.add(answered("account/a", 0, 0, 0, 0));
 
         var sample = recent.sample(start + 5 * SECOND);
@@ -34,7 +34,7 @@ class RecentCommandsTest {
     }
 
     @Test
-    void of_more_than_are_kept_the_rate_is_over_the_time_of_those_that_are() {
+    void after_an_overflow_the_rate_covers_the_period_of_the_kept_commands() {
         for (var n = 0; n < 10_000; n++) recent.add(answered("account/" + n % 2, 0, 0, 0, 0));
         var now = System.nanoTime() + 2 * SECOND;
 

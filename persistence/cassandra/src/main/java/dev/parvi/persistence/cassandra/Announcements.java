@@ -93,7 +93,7 @@ final class Announcements {
 
     private static OutcomeUnknown unconfirmed(Stored stored, @Nullable Throwable failure) {
         var message = stored.entity + " is stored from revision " + stored.revision
-                + " on, but Cassandra does not say whether the change feed will tell it";
+                + " on, but Cassandra has not confirmed that the change feed will deliver it";
         return failure == null ? new OutcomeUnknown(message) : new OutcomeUnknown(message, Requests.unwrap(failure));
     }
 

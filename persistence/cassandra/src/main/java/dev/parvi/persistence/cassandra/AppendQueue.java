@@ -9,7 +9,7 @@ import dev.parvi.persistence.EventStore.Appended;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.StoreCounters;
-import dev.parvi.persistence.cassandra.Requests.Silence;
+import dev.parvi.persistence.cassandra.Requests.RequestFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +49,7 @@ final class AppendQueue {
 
     CompletableFuture<AppendResult> append(Append append) {
         if (append.sizeBytes() > limits.bytesMax())
-            return refused("events of " + append.sizeBytes() + " bytes are more than one append may weigh,"
+            return refused("events of " + append.sizeBytes() + " bytes exceed the size limit of one append,"
                     + " parvi.persistence.cassandra.append-bytes-max");
         if (append.records().size() > limits.recordsMax())
             return refused(append.records().size() + " events are more than the " + RECORDS_MAX + " of one append");
@@ -71,11 +71,11 @@ final class AppendQueue {
     }
 
     /** Rejects new writes, and waits up to this time for accepted ones. */
-    void close(long patienceNanos) {
+    void close(long timeoutNanos) {
         lock.lock();
         try {
             closed = true;
-            var left = patienceNanos;
+            var left = timeoutNanos;
             while (unanswered > 0 && left > 0) left = empty.awaitNanos(left);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -115,7 +115,7 @@ final class AppendQueue {
             if (closed) return "the store is closed";
             if (unanswered >= common.queueMax()) return "the store's queue is full: " + unanswered + " writes wait";
             if (unansweredBytes + bytes > common.queueBytesMax())
-                return "the store's queue is full: " + unansweredBytes + " bytes wait, " + bytes + " more came";
+                return "the store's queue is full: " + unansweredBytes + " bytes wait, " + bytes + " more arrived";
             unanswered++;
             unansweredBytes += bytes;
             return "";
@@ -137,8 +137,8 @@ final class AppendQueue {
     /** Executes appends, of which one entity has only one at a time. */
     @FunctionalInterface
     interface Appends {
-        /** @see CassandraAppends#carryOut */
-        CompletableFuture<AppendResult> carryOut(Append append, Runnable onDoubt);
+        /** @see CassandraAppends#execute */
+        CompletableFuture<AppendResult> execute(Append append, Runnable onDoubt);
     }
 
     /** An accepted write and the future of its caller. */
@@ -185,7 +185,7 @@ final class AppendQueue {
         CompletableFuture<?> run(List<Write<?>> group, Runnable slot) {
             return change.get().whenComplete((done, failure) -> {
                 if (failure == null) succeed(done);
-                else fail(Silence.toContract(failure));
+                else fail(RequestFailure.toContract(failure));
             });
         }
     }
@@ -220,7 +220,7 @@ final class AppendQueue {
             var all = new ArrayList<AppendWrite>(group.size());
             for (var each : group) all.add((AppendWrite) each);
             if (all.size() == 1) return runAlone(slot);
-            return appends.carryOut(together(all), slot)
+            return appends.execute(together(all), slot)
                     .handle((result, failure) -> {
                         if (failure == null && result instanceof Appended) return stored(all);
                         if (failure == null) return oneByOne(all, slot);
@@ -231,7 +231,7 @@ final class AppendQueue {
         }
 
         private CompletableFuture<?> runAlone(Runnable slot) {
-            return appends.carryOut(append, slot).whenComplete((result, failure) -> {
+            return appends.execute(append, slot).whenComplete((result, failure) -> {
                 if (failure != null) fail(failure);
                 else complete(result, result instanceof Appended);
             });

@@ -24,7 +24,7 @@ record CasState(
     }
 
     /** Returns the state after a conditional write by this store. */
-    CasState agreed(long newHead, UUID self) {
+    CasState committed(long newHead, UUID self) {
         return new CasState(newHead, term.next(), plain, self);
     }
 

@@ -7,7 +7,7 @@ import dev.parvi.persistence.EventStore.Append;
 import dev.parvi.persistence.EventStore.AppendResult;
 import dev.parvi.persistence.EventStore.Appended;
 import dev.parvi.persistence.EventStore.Fenced;
-import dev.parvi.persistence.cassandra.Requests.Silence;
+import dev.parvi.persistence.cassandra.Requests.RequestFailure;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -54,26 +54,26 @@ final class CassandraAppends {
      *
      * @param onDoubt called when only the outcome of the append remains to be determined
      */
-    CompletableFuture<AppendResult> carryOut(Append append, Runnable onDoubt) {
-        return carryOut(append, 1, onDoubt);
+    CompletableFuture<AppendResult> execute(Append append, Runnable onDoubt) {
+        return execute(append, 1, onDoubt);
     }
 
-    private CompletableFuture<AppendResult> carryOut(Append append, int tries, Runnable onDoubt) {
+    private CompletableFuture<AppendResult> execute(Append append, int tries, Runnable onDoubt) {
         return attempt(append)
                 .handle((result, failure) -> {
                     if (failure == null && result.isPresent()) return CompletableFuture.completedFuture(result.get());
                     forget(append.entity());
                     if (failure == null)
                         return tries < TRIES_MAX
-                                ? carryOut(append, tries + 1, onDoubt)
+                                ? execute(append, tries + 1, onDoubt)
                                 : CompletableFuture.<AppendResult>failedFuture(
-                                        new NotServing("others write to " + append.entity() + " all the time"));
+                                        new NotServing("other nodes write to " + append.entity() + " continuously"));
                     var cause = Requests.unwrap(failure);
                     if (cause instanceof Uncertain) {
                         onDoubt.run();
                         return resolve(append, cause, System.nanoTime(), 0);
                     }
-                    return CompletableFuture.<AppendResult>failedFuture(Silence.toContract(cause));
+                    return CompletableFuture.<AppendResult>failedFuture(RequestFailure.toContract(cause));
                 })
                 .thenCompose(result -> result);
     }
@@ -122,13 +122,13 @@ final class CassandraAppends {
     private CompletableFuture<AppendResult> resolve(Append append, Throwable last, long since, int tries) {
         if (System.nanoTime() - since > settings.resolveTimeout().toNanos())
             return CompletableFuture.failedFuture(new OutcomeUnknown(
-                    "Cassandra did not say whether " + append.entity() + " is at revision " + append.lastRevision(),
+                    "Cassandra did not confirm whether " + append.entity() + " is at revision " + append.lastRevision(),
                     unwrap(last)));
         return attempt(append)
                 .handle((result, failure) -> {
                     if (failure == null && result.isPresent()) return CompletableFuture.completedFuture(result.get());
                     forget(append.entity());
-                    if (failure != null && !Silence.isSilence(unwrap(failure)))
+                    if (failure != null && !RequestFailure.isTransient(unwrap(failure)))
                         return CompletableFuture.<AppendResult>failedFuture(unresolved(append, unwrap(failure)));
                     // NotServing only means that requests are rejected while the cluster does not answer. The cause to
                     // report is the request that got no response.
@@ -145,7 +145,7 @@ final class CassandraAppends {
     private static RuntimeException unresolved(Append append, Throwable cause) {
         if (cause instanceof DamagedRecord damaged) return damaged;
         return new OutcomeUnknown(
-                "it cannot be found out whether " + append.entity() + " is at revision " + append.lastRevision() + ": "
+                "cannot determine whether " + append.entity() + " is at revision " + append.lastRevision() + ": "
                         + cause.getMessage(),
                 cause);
     }
@@ -175,9 +175,9 @@ final class CassandraAppends {
         if (hold == null || hold.tail() != tail) return CompletableFuture.completedFuture(Optional.empty());
         var after = tail.added(append, epoch);
         return inDoubt(requests.send(cql.add(append, after)))
-                .thenCompose(added -> fences.look()
+                .thenCompose(added -> fences.check()
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new Uncertain(failure))))
-                .thenApply(looked -> {
+                .thenApply(checked -> {
                     if (!fences.move(entity, hold, after))
                         throw new Uncertain(new NotServing("another node has taken over " + entity));
                     partitions.remember(entity, after);
@@ -202,10 +202,10 @@ final class CassandraAppends {
     private CompletableFuture<Optional<PartitionState>> agreeOn(Append append, PartitionState tail, long epoch) {
         var entity = append.entity();
         var hold = fences.begin(entity);
-        var after = tail.agreedOn(append, epoch, fences.self());
+        var after = tail.afterConditionalWrite(append, epoch, fences.self());
         return inDoubt(conditionalWrites.agree(entity, tail, cql.append(append, tail, after)))
-                .thenApply(isAgreed -> {
-                    if (!isAgreed) return Optional.empty();
+                .thenApply(isCommitted -> {
+                    if (!isCommitted) return Optional.empty();
                     fences.move(entity, hold, after);
                     partitions.remember(entity, after);
                     return Optional.of(after);
@@ -214,7 +214,7 @@ final class CassandraAppends {
 
     private CompletableFuture<Boolean> seal(String entity, PartitionState tail) {
         fences.release(entity);
-        var after = tail.agreedOn(true, tail.deleted(), fences.self());
+        var after = tail.afterConditionalWrite(true, tail.deleted(), fences.self());
         return inDoubt(conditionalWrites.agree(entity, tail, cql.agree(entity, tail, after)));
     }
 
@@ -237,7 +237,7 @@ final class CassandraAppends {
         return written.exceptionallyCompose(failure -> {
             var cause = Requests.unwrap(failure);
             return CompletableFuture.failedFuture(
-                    Silence.of(cause) == Silence.UNCERTAIN ? new Uncertain(cause) : cause);
+                    RequestFailure.of(cause) == RequestFailure.UNCERTAIN ? new Uncertain(cause) : cause);
         });
     }
 

@@ -30,8 +30,8 @@ final class CassandraSchema {
     private static final int PLAIN_APPENDS = 3;
 
     private static final int REPLICAS = 3;
-    private static final Duration AGREEMENT = Duration.ofSeconds(30);
-    private static final Duration AGREEMENT_LOOK = Duration.ofMillis(50);
+    private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration AGREEMENT_POLL_INTERVAL = Duration.ofMillis(50);
     private static final Pattern TABLE = Pattern.compile("CREATE TABLE IF NOT EXISTS (\\w+)");
     private static final Pattern END_OF_STATEMENT = Pattern.compile(";\\s*\n");
 
@@ -51,7 +51,7 @@ final class CassandraSchema {
     void requireCurrent() {
         var version = version();
         if (version.isEmpty())
-            throw new UnusableStore("the keyspace " + keyspace + " has no tables of Parvi: make them with"
+            throw new UnusableStore("the keyspace " + keyspace + " has no tables of Parvi: create them with"
                     + " parvi store migrate, or set parvi.persistence.auto-migrate to on");
         refuseNewer(version.getAsInt());
         if (version.getAsInt() < VERSION)
@@ -80,7 +80,7 @@ final class CassandraSchema {
     private void refuseNewer(int version) {
         if (version > VERSION)
             throw new UnusableStore("the keyspace " + keyspace + " has schema version " + version
-                    + ", this release knows up to " + VERSION + ": start the release that made it, or a newer one");
+                    + ", but this release supports up to " + VERSION + ": use the release that wrote it, or a newer one");
     }
 
     private void createKeyspace() {
@@ -115,19 +115,19 @@ final class CassandraSchema {
                 ? SimpleStatement.newInstance(statement)
                 : SimpleStatement.newInstance(withTableId(statement)).setKeyspace(keyspace);
         // Schema changes take longer than the requests for which the configured time limit is intended.
-        Requests.execute(session, change.setTimeout(AGREEMENT));
+        Requests.execute(session, change.setTimeout(AGREEMENT_TIMEOUT));
         awaitAgreement("parvi store migrate again");
     }
 
     /** Throws {@link UnusableStore} unless all live nodes soon have the same schema. */
     void awaitAgreement(String next) {
-        var end = System.nanoTime() + AGREEMENT.toNanos();
+        var end = System.nanoTime() + AGREEMENT_TIMEOUT.toNanos();
         var versions = versions();
         while (versions.values().stream().distinct().count() > 1) {
             if (System.nanoTime() - end > 0)
                 throw new UnusableStore("the nodes of Cassandra do not agree on the schema, " + keyspace + " included ("
                         + versions + "): check nodetool describecluster, repair the cluster, then run " + next);
-            LockSupport.parkNanos(AGREEMENT_LOOK.toNanos());
+            LockSupport.parkNanos(AGREEMENT_POLL_INTERVAL.toNanos());
             versions = versions();
         }
     }

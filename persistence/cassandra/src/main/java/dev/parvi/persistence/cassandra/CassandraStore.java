@@ -11,7 +11,7 @@ import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.StoreCounters;
 import dev.parvi.persistence.TimerStore;
 import dev.parvi.persistence.UnusableStore;
-import dev.parvi.persistence.cassandra.Requests.Silence;
+import dev.parvi.persistence.cassandra.Requests.RequestFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 
 /** The event store in Cassandra. The package description explains its protocol. */
 final class CassandraStore implements EventStore {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final Requests requests;
     private final Partitions partitions;
@@ -81,7 +81,7 @@ final class CassandraStore implements EventStore {
         var appends = new CassandraAppends(
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings);
         this.lists = new Lists(requests, listCql, appends, conditionalWrites, histories, clocks.millis());
-        this.writes = new AppendQueue(lists::carryOut, common, settings, counters);
+        this.writes = new AppendQueue(lists::execute, common, settings, counters);
         this.timers = new Timers(requests, timerCql, writes::append);
     }
 
@@ -108,7 +108,7 @@ final class CassandraStore implements EventStore {
             if (common.autoMigrate()) schema.migrate();
             else schema.awaitAgreement("this node again");
             schema.requireCurrent();
-            ring.requireOneElectorate();
+            ring.requireSameVotingReplicas();
             ring.warnOfRisks();
             var cql = new Cql(session, keyspace, settings.scope());
             var feedCql = new FeedCql(session, keyspace, settings.scope());
@@ -137,7 +137,7 @@ final class CassandraStore implements EventStore {
     }
 
     private static UnusableStore unusable(DriverException failure) {
-        return new UnusableStore("Cassandra does not carry out what a start needs: " + failure.getMessage(), failure);
+        return new UnusableStore("a request to Cassandra failed during startup: " + failure.getMessage(), failure);
     }
 
     @Override
@@ -232,7 +232,7 @@ final class CassandraStore implements EventStore {
 
     @Override
     public void close() {
-        writes.close(TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS));
+        writes.close(TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
         // Callers wait for the tasks that are left.
         timer.shutdown();
         requests.close();
@@ -242,6 +242,6 @@ final class CassandraStore implements EventStore {
     /** Converts failures of the driver to those of the contract. */
     private static <T> CompletableFuture<T> reading(Supplier<CompletableFuture<T>> request) {
         return request.get()
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Silence.toContract(failure)));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(RequestFailure.toContract(failure)));
     }
 }

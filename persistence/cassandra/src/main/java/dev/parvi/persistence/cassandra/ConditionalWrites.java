@@ -44,8 +44,8 @@ final class ConditionalWrites {
     CompletableFuture<PartitionState> recover(String entity) {
         var hold = fences.find(entity);
         if (hold == null) return takeOver(entity, 1);
-        return fences.look()
-                .thenCompose(looked -> fences.find(entity) == hold
+        return fences.check()
+                .thenCompose(checked -> fences.find(entity) == hold
                         ? CompletableFuture.completedFuture(hold.tail())
                         : takeOver(entity, 1));
     }
@@ -58,10 +58,10 @@ final class ConditionalWrites {
     private CompletableFuture<PartitionState> read(String entity, long revision, PartitionState tail, int tries) {
         var last = Math.min(revision, tail.head());
         var term = tail.term();
-        if (!tail.isUncertain(last) || fences.vouchesFor(entity, tail.bucket(), term, last))
+        if (!tail.isUncertain(last) || fences.hasAcknowledged(entity, tail.bucket(), term, last))
             return CompletableFuture.completedFuture(tail);
         if (tries > TRIES_MAX)
-            return CompletableFuture.failedFuture(new NotServing("others take over " + entity + " all the time"));
+            return CompletableFuture.failedFuture(new NotServing("other nodes take over " + entity + " continuously"));
         return findAdded(entity, tail)
                 .thenCompose(added -> added.isEmpty()
                         ? readAgain(entity, revision, tail, true, tries)
@@ -87,7 +87,7 @@ final class ConditionalWrites {
      * after the takeover was decided.
      */
     CompletableFuture<Boolean> keeps(String entity, long bucket, Term term, long revision) {
-        return fences.vouchesFor(entity, bucket, term, revision)
+        return fences.hasAcknowledged(entity, bucket, term, revision)
                 ? CompletableFuture.completedFuture(true)
                 : keeps(entity, bucket, term, false);
     }
@@ -116,7 +116,7 @@ final class ConditionalWrites {
 
     private CompletableFuture<PartitionState> takeOver(String entity, int tries) {
         if (tries > TRIES_MAX)
-            return CompletableFuture.failedFuture(new NotServing("others write to " + entity + " all the time"));
+            return CompletableFuture.failedFuture(new NotServing("other nodes write to " + entity + " continuously"));
         return partitions.fresh(entity).thenCompose(tail -> {
             // There are no plain appends to a missing or a sealed partition.
             if (!tail.exists() || tail.isSealed()) return CompletableFuture.completedFuture(tail);
@@ -179,7 +179,7 @@ final class ConditionalWrites {
     private CompletableFuture<Void> raise(String entity, PartitionState tail) {
         return fences.raise(entity, tail)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new NotServing(
-                        "Cassandra did not take the fence around " + entity + ": " + failure.getMessage(), failure)));
+                        "Cassandra did not store the fence for " + entity + ": " + failure.getMessage(), failure)));
     }
 
     /**
@@ -200,7 +200,7 @@ final class ConditionalWrites {
     private PartitionState after(String entity, PartitionState tail, List<Row> added) {
         if (tail.cas().isPlain() && added.isEmpty())
             LOG.info(
-                    "{}: what was to be stored from revision {} on never reached a quorum and is given up",
+                    "{}: the append from revision {} on never reached a quorum and is discarded",
                     entity,
                     tail.from());
         return tail.takenOver(!added.isEmpty(), fences.self());

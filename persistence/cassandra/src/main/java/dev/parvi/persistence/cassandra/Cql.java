@@ -275,7 +275,7 @@ final class Cql {
     }
 
     /** Finds events at the serial consistency level, including those that are committed but not yet written at a quorum. */
-    Statement<?> findEventsAgreedOn(String entity, long bucket, long from, long to, int pageSize) {
+    Statement<?> findCommittedEvents(String entity, long bucket, long from, long to, int pageSize) {
         return findEvents
                 .bind(entity, bucket, from, to)
                 .setConsistencyLevel(scope.serial())
@@ -340,22 +340,22 @@ final class Cql {
 
     /** Returns the partition that a row of {@link #findTail} describes. */
     static PartitionState tail(long bucket, Row row) {
-        var agreed = new PartitionState.Draft();
-        agreed.bucket = bucket;
-        agreed.first = row.getLong("first");
-        agreed.head = row.getLong("head");
-        agreed.bytes = row.getLong("bytes");
-        agreed.isSealed = row.getBoolean("sealed");
-        agreed.deleted = row.getLong("deleted");
-        agreed.epoch = row.getLong("last_epoch");
-        agreed.from = row.isNull("last_from") ? agreed.head + 1 : row.getLong("last_from");
-        agreed.isAnnounced = false;
-        agreed.cas = new CasState(
+        var committed = new PartitionState.Draft();
+        committed.bucket = bucket;
+        committed.first = row.getLong("first");
+        committed.head = row.getLong("head");
+        committed.bytes = row.getLong("bytes");
+        committed.isSealed = row.getBoolean("sealed");
+        committed.deleted = row.getLong("deleted");
+        committed.epoch = row.getLong("last_epoch");
+        committed.from = row.isNull("last_from") ? committed.head + 1 : row.getLong("last_from");
+        committed.isAnnounced = false;
+        committed.cas = new CasState(
                 row.isNull("head") ? null : row.getLong("head"),
                 term(row),
                 new PlainHead(row.getList("plain", Long.class)),
                 row.getUuid("owner"));
-        return PartitionState.read(agreed);
+        return PartitionState.read(committed);
     }
 
     private BatchStatementBuilder conditional(BatchableStatement<?> condition) {

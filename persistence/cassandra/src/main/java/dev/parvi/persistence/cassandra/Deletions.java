@@ -30,7 +30,7 @@ final class Deletions {
 
     private CompletableFuture<Void> mark(String entity, long revision, int tries) {
         if (tries > TRIES_MAX)
-            return CompletableFuture.failedFuture(new NotServing("others write to " + entity + " all the time"));
+            return CompletableFuture.failedFuture(new NotServing("other nodes write to " + entity + " continuously"));
         return conditionalWrites.recover(entity).thenCompose(tail -> {
             // The deletion is a conditional write, which ends the term in which this store may append plainly.
             fences.release(entity);
@@ -50,7 +50,7 @@ final class Deletions {
     /** Creates a partition without events. */
     private CompletableFuture<Boolean> begin(String entity, PartitionState next) {
         return conditionalWrites.agree(
-                entity, next, cql.agree(entity, next, next.agreedOn(false, next.deleted(), fences.self())));
+                entity, next, cql.agree(entity, next, next.afterConditionalWrite(false, next.deleted(), fences.self())));
     }
 
     /**
@@ -59,7 +59,7 @@ final class Deletions {
      */
     private CompletableFuture<Boolean> delete(String entity, PartitionState partition, long revision) {
         var isSealed = partition.isSealed() || revision >= partition.head();
-        var after = partition.agreedOn(isSealed, revision, fences.self());
+        var after = partition.afterConditionalWrite(isSealed, revision, fences.self());
         return conditionalWrites.agree(entity, partition, cql.delete(entity, partition, after));
     }
 

@@ -51,18 +51,18 @@ final class EntityFeedReader {
     }
 
     /** Reads at most this many events, and stops when their size exceeds that of a page. */
-    CompletableFuture<FeedChunk> tell(Part part, int max) {
-        return tell(part, max, 1);
+    CompletableFuture<FeedChunk> readChunk(Part part, int max) {
+        return readChunk(part, max, 1);
     }
 
-    private CompletableFuture<FeedChunk> tell(Part part, int max, int tries) {
+    private CompletableFuture<FeedChunk> readChunk(Part part, int max, int tries) {
         if (tries > TRIES_MAX)
-            return CompletableFuture.failedFuture(new NotServing("others take over " + part.entity + " all the time"));
+            return CompletableFuture.failedFuture(new NotServing("other nodes take over " + part.entity + " continuously"));
         var reading = new Reading(part, max);
         return read(reading)
                 .thenCompose(done -> isCertain(reading))
                 .thenCompose(isCertain ->
-                        isCertain ? CompletableFuture.completedFuture(reading.toChunk()) : tell(part, max, tries + 1));
+                        isCertain ? CompletableFuture.completedFuture(reading.toChunk()) : readChunk(part, max, tries + 1));
     }
 
     private CompletableFuture<Boolean> isCertain(Reading reading) {
@@ -77,7 +77,7 @@ final class EntityFeedReader {
     private CompletableFuture<Void> read(Reading reading) {
         if (reading.isOver || reading.isFull()) return CompletableFuture.completedFuture(null);
         var max = Math.min(reading.wanted, reading.max - reading.events.size() + 1);
-        return requests.send(cql.findTold(reading.part.entity, reading.bucket, reading.next, max))
+        return requests.send(cql.findFeedEvents(reading.part.entity, reading.bucket, reading.next, max))
                 .thenComposeAsync(rows -> reading.acceptAll(rows, max) ? read(reading) : proceed(reading), readers);
     }
 

@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
 final class Feed {
     private static final int ENTITIES_MAX = 100;
     private static final int PARALLEL = 4;
-    private static final int LOOKS_MAX = 200;
+    private static final int READS_MAX = 200;
 
     private final Requests requests;
     private final FeedCql cql;
@@ -61,25 +61,25 @@ final class Feed {
     CompletableFuture<FeedPage> page(Slices slices, String prefix, String cursor, int max) {
         return epochs.read().thenCompose(seen -> {
             var at = cursor.isEmpty() ? Cursor.walk(seen.open()) : Cursor.parse(cursor);
-            if (at.epoch() > seen.current()) throw new LostCursor(cursor, "its epoch has not come yet");
+            if (at.epoch() > seen.current()) throw new LostCursor(cursor, "its epoch is in the future");
             var page = new Page(slices, prefix, max, at, seen);
-            return fill(page, LOOKS_MAX)
+            return fill(page, READS_MAX)
                     .thenCompose(isLast -> epochs.read().thenApply(now -> {
                         // Announcements are deleted only after the first kept epoch has moved past them. What was read
                         // before that is complete.
                         if (at.epoch() < now.first())
-                            throw new LostCursor(cursor, "what was announced then is forgotten");
+                            throw new LostCursor(cursor, "the announcements of its epoch were deleted");
                         return page.toFeedPage(isLast);
                     }));
         });
     }
 
     /** Reads until the page is full, nothing is left, or the number of reads is used up. Returns whether nothing is left. */
-    private CompletableFuture<Boolean> fill(Page page, int looks) {
-        if (page.isFull() || looks == 0) return CompletableFuture.completedFuture(false);
-        if (page.at.walks()) return readWalk(page).thenCompose(done -> fill(page, looks - 1));
+    private CompletableFuture<Boolean> fill(Page page, int reads) {
+        if (page.isFull() || reads == 0) return CompletableFuture.completedFuture(false);
+        if (page.at.walks()) return readWalk(page).thenCompose(done -> fill(page, reads - 1));
         if (page.at.epoch() >= page.seen.open()) return advanceEpoch(page).thenApply(moved -> true);
-        return readSlice(page).thenCompose(done -> fill(page, looks - 1));
+        return readSlice(page).thenCompose(done -> fill(page, reads - 1));
     }
 
     private CompletableFuture<Void> readWalk(Page page) {
@@ -145,7 +145,7 @@ final class Feed {
         var together = new ArrayList<Part>();
         while (!parts.isEmpty() && together.size() < PARALLEL) together.add(parts.remove());
         var chunks = together.stream()
-                .map(part -> entityReader.tell(part, page.room()))
+                .map(part -> entityReader.readChunk(part, page.room()))
                 .toList();
         return CompletableFuture.allOf(chunks.toArray(CompletableFuture[]::new)).thenCompose(done -> {
             for (var n = 0; n < chunks.size() && !page.isFull(); n++)
@@ -271,14 +271,14 @@ final class Feed {
                             Long.parseLong(parts[3]),
                             Long.parseLong(parts[4]));
             } catch (IllegalArgumentException wrong) {
-                throw new LostCursor(text, "no feed in Cassandra has made it");
+                throw new LostCursor(text, "it is not from a Cassandra feed");
             }
-            throw new LostCursor(text, "no feed in Cassandra has made it");
+            throw new LostCursor(text, "it is not from a Cassandra feed");
         }
 
         /** Returns the position after this token. */
-        Cursor at(long ringPlace) {
-            return new Cursor(walks, epoch, ringPlace, "", 0, 0);
+        Cursor at(long token) {
+            return new Cursor(walks, epoch, token, "", 0, 0);
         }
 
         /** Returns the position after all events of this entity. */

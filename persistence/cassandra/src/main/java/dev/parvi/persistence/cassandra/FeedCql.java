@@ -20,7 +20,7 @@ final class FeedCql {
     private final PreparedStatement findMarks;
     private final PreparedStatement findAnyMark;
     private final PreparedStatement forgetMarks;
-    private final PreparedStatement findTold;
+    private final PreparedStatement findFeedEvents;
 
     FeedCql(CqlSession session, String keyspace, CassandraSettings.Scope scope) {
         this.scope = scope;
@@ -35,7 +35,7 @@ final class FeedCql {
         findAnyMark = session.prepare(
                 "SELECT entity FROM " + mark + " WHERE epoch IN ? AND slice IN ? PER PARTITION LIMIT 1 LIMIT 1");
         forgetMarks = session.prepare("DELETE FROM " + mark + " WHERE epoch = ? AND slice IN ?");
-        findTold = session.prepare(
+        findFeedEvents = session.prepare(
                 "SELECT " + Cql.EVENT + ", WRITETIME(record) AS time, head, turn, plain, sealed, deleted" + " FROM "
                         + keyspace + ".event WHERE entity = ? AND bucket = ? AND kind = 0 AND number >= ? LIMIT ?");
     }
@@ -72,8 +72,8 @@ final class FeedCql {
     }
 
     /** Finds events of one partition from this revision on, with the state of the partition. */
-    Statement<?> findTold(String entity, long bucket, long from, int max) {
-        return quorum(findTold.bind(entity, bucket, from, max)).setPageSize(max);
+    Statement<?> findFeedEvents(String entity, long bucket, long from, int max) {
+        return quorum(findFeedEvents.bind(entity, bucket, from, max)).setPageSize(max);
     }
 
     private BoundStatement quorum(BoundStatement statement) {

@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how long events wait in open epochs. After an outage, those from before it are older than usual, because epochs only advance while
- * somebody reads. Thread-safe.
+ * Measures how long events wait in open epochs. After an outage, those from before it are older than usual, because
+ * epochs only advance while the feed is read. Thread-safe.
  */
 final class FeedDelay {
     /** An epoch closes after {@link Epochs#OPEN} others, each of which may take longer than its minimum. */
@@ -19,7 +19,7 @@ final class FeedDelay {
     private long completeNanos;
     private boolean isKnown;
 
-    /** Takes note that nothing was waiting when this read began. */
+    /** Records that nothing was waiting when this read began. */
     synchronized void onNothingWaits(Seen seen) {
         open.clear();
         complete(seen);

@@ -37,7 +37,7 @@ final class Fences {
      */
     static final Duration GAP_MAX = Duration.ofSeconds(20);
     /** The interval of periodic checks. They keep the entities of a store that does not append. */
-    private static final Duration LOOK_EVERY = GAP_MAX.dividedBy(4);
+    private static final Duration CHECK_INTERVAL = GAP_MAX.dividedBy(4);
 
     private static final int ENTITIES_MAX = 65_536;
     /** If another store takes over more entities between two checks, the owner gives up all its entities. */
@@ -48,7 +48,7 @@ final class Fences {
     private final Cql cql;
     private final Clocks clocks;
     private final ScheduledExecutorService timer;
-    private final SingleFlight<Void> look;
+    private final SingleFlight<Void> check;
     private final Map<UUID, Fence> raised = new ConcurrentHashMap<>();
     private final Map<UUID, Long> found = new HashMap<>();
     private final Map<String, Hold> holds = new LinkedHashMap<>(16, 0.75f, true) {
@@ -58,7 +58,7 @@ final class Fences {
         }
     };
 
-    private Moment lastLook;
+    private Moment lastCheck;
 
     /**
      * @param timer starts the periodic checks
@@ -68,9 +68,9 @@ final class Fences {
         this.cql = cql;
         this.clocks = clocks;
         this.timer = timer;
-        this.look = new SingleFlight<>(this::findFences, timer);
-        this.lastLook = clocks.now();
-        timer.scheduleWithFixedDelay(this::look, LOOK_EVERY.toMillis(), LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        this.check = new SingleFlight<>(this::findFences, timer);
+        this.lastCheck = clocks.now();
+        timer.scheduleWithFixedDelay(this::check, CHECK_INTERVAL.toMillis(), CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Returns the id of this store. A store that is reopened gets a new id. */
@@ -94,7 +94,7 @@ final class Fences {
     }
 
     /** Returns whether this store has acknowledged the plain appends of this term up to this revision, or kept them when it took over. */
-    boolean vouchesFor(String entity, long bucket, Term term, long revision) {
+    boolean hasAcknowledged(String entity, long bucket, Term term, long revision) {
         var hold = find(entity);
         return hold != null
                 && hold.tail().isIn(bucket, term)
@@ -113,8 +113,8 @@ final class Fences {
     }
 
     /** Completes when all fences that existed before this call have been read, and the entities that they name are released. */
-    CompletableFuture<Void> look() {
-        return look.ask();
+    CompletableFuture<Void> check() {
+        return check.ask();
     }
 
     /** Completes when the owner of this tail cannot acknowledge another plain append without finding the fence. */
@@ -129,15 +129,15 @@ final class Fences {
         var begun = clocks.now();
         return requests.sendForAll(cql.findFences(self))
                 .thenCompose(this::releaseAll)
-                .thenRun(() -> endLook(begun));
+                .thenRun(() -> endCheck(begun));
     }
 
-    private synchronized void endLook(Moment begun) {
-        if (!lastLook.isWithin(GAP_MAX, clocks.now()) && !holds.isEmpty()) {
-            LOG.info("no fence was looked for in {}: {} entities are taken over again", GAP_MAX, holds.size());
+    private synchronized void endCheck(Moment begun) {
+        if (!lastCheck.isWithin(GAP_MAX, clocks.now()) && !holds.isEmpty()) {
+            LOG.info("no check for fences in {}: {} entities are taken over again", GAP_MAX, holds.size());
             holds.clear();
         }
-        lastLook = begun;
+        lastCheck = begun;
     }
 
     private CompletableFuture<Void> releaseAll(List<Row> rows) {
@@ -158,7 +158,7 @@ final class Fences {
 
     private synchronized void releaseFenced(UUID taker, AsyncResultSet rows) {
         var row = rows.one();
-        if (row == null) throw new IllegalStateException("a fence has gone that stood a moment ago");
+        if (row == null) throw new IllegalStateException("a fence that was just read is missing");
         var number = row.getLong("number");
         var entities = row.getList("entities", String.class);
         var more = number - found.getOrDefault(taker, 0L);

@@ -67,8 +67,8 @@ final class Histories {
     private CompletableFuture<Void> read(Reading reading, PartitionState partition) {
         var to = Math.min(reading.to, partition.head());
         var page = pageSize(partition);
-        var statement = reading.insists
-                ? cql.findEventsAgreedOn(reading.entity, partition.bucket(), reading.next, to, page)
+        var statement = reading.readsSerially
+                ? cql.findCommittedEvents(reading.entity, partition.bucket(), reading.next, to, page)
                 : cql.findEvents(reading.entity, partition.bucket(), reading.next, to, page);
         return requests.send(statement)
                 .thenComposeAsync(rows -> drain(rows, reading::accept), readers)
@@ -84,9 +84,9 @@ final class Histories {
     /** Handles a missing event. It may have been deleted during the read, or be committed but not yet written at a quorum. */
     private CompletableFuture<Void> missing(Reading reading) {
         return partitions.last(reading.entity).thenCompose(tail -> {
-            if (tail.deleted() < reading.next && reading.insists)
+            if (tail.deleted() < reading.next && reading.readsSerially)
                 throw new DamagedRecord(store, reading.entity, reading.next, "is missing");
-            reading.insists = true;
+            reading.readsSerially = true;
             reading.next = Math.max(reading.next, tail.deleted() + 1);
             if (reading.next > reading.to) return CompletableFuture.completedFuture(null);
             return partitions
@@ -176,7 +176,7 @@ final class Histories {
         private final long to;
         private final Consumer<StoredEvent> onEvent;
         private long next;
-        private boolean insists;
+        private boolean readsSerially;
 
         Reading(String entity, long from, long to, Consumer<StoredEvent> onEvent) {
             this.entity = entity;

@@ -15,7 +15,7 @@ import dev.parvi.persistence.ListMerge;
 import dev.parvi.persistence.ListMerge.Position;
 import dev.parvi.persistence.ListStore;
 import dev.parvi.persistence.cassandra.ListCql.Version;
-import dev.parvi.persistence.cassandra.Requests.Silence;
+import dev.parvi.persistence.cassandra.Requests.RequestFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,9 +65,9 @@ final class Lists implements ListStore {
     }
 
     /** Executes an append like {@link CassandraAppends}. Appends of one entity must not run concurrently. */
-    CompletableFuture<AppendResult> carryOut(Append append, Runnable onDoubt) {
+    CompletableFuture<AppendResult> execute(Append append, Runnable onDoubt) {
         var entries = append.entries();
-        if (entries == null) return appends.carryOut(append, onDoubt);
+        if (entries == null) return appends.execute(append, onDoubt);
         var entity = append.entity();
         return versions(entity)
                 .thenCompose(before -> {
@@ -75,8 +75,8 @@ final class Lists implements ListStore {
                     return addEntries(entity, next)
                             .thenCombine(requests.send(cql.addVersion(entity, next)), (added, stored) -> before);
                 })
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Silence.toContract(failure)))
-                .thenCompose(before -> appends.carryOut(append, onDoubt).thenApply(result -> {
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(RequestFailure.toContract(failure)))
+                .thenCompose(before -> appends.execute(append, onDoubt).thenApply(result -> {
                     if (result instanceof Appended)
                         remove(entity, before, entries).exceptionally(failure -> {
                             LOG.debug("obsolete entries of {} remain until its next append", entity, failure);
@@ -229,7 +229,7 @@ final class Lists implements ListStore {
     }
 
     private static <T> CompletableFuture<T> contract(CompletableFuture<T> result) {
-        return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(Silence.toContract(failure)));
+        return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(RequestFailure.toContract(failure)));
     }
 
     /** The part of a range that is in one partition. */

@@ -5,7 +5,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.parvi.persistence.cassandra.CassandraSettings.Scope;
-import dev.parvi.persistence.cassandra.Requests.Silence;
+import dev.parvi.persistence.cassandra.Requests.RequestFailure;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
@@ -71,7 +71,7 @@ final class MetaTable {
      * need the other datacenters either. The read is a plain one, because half of the replicas must not complete a transaction of all.
      */
     private Optional<String> findHere(String name, String expected, DriverException failure) {
-        if (scope == Scope.GLOBAL || Silence.of(failure) == Silence.UNCERTAIN) return Optional.empty();
+        if (scope == Scope.GLOBAL || RequestFailure.of(failure) == RequestFailure.UNCERTAIN) return Optional.empty();
         try {
             var row = session.execute(find(name).setConsistencyLevel(ConsistencyLevel.LOCAL_QUORUM))
                     .one();

@@ -22,7 +22,7 @@ final class OpenTimes {
 
     private static final long TIMESTAMPS_PER_REVISION = 1L << 24;
 
-    /** How many writes are running that begin at each time. */
+    /** The number of running writes by their earliest time. */
     private final TreeMap<Long, Integer> writing = new TreeMap<>();
 
     private long fromMillis;
@@ -60,7 +60,7 @@ final class OpenTimes {
         missedMillis = Math.min(missedMillis, firstMillis);
     }
 
-    /** Takes note of a limit that {@link #begin(long, long)} has returned and that was stored. */
+    /** Records that a limit from {@link #begin(long, long)} was stored. */
     synchronized void onStored(Limit limit) {
         isFenced = true;
         if (limit.timestamp == timestamp) storedMillis = limit.millis;

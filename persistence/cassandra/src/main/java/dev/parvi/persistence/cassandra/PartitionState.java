@@ -26,15 +26,15 @@ final class PartitionState {
     }
 
     /** Creates the state from the committed columns. Some of them are outdated if the owner has appended plainly since. */
-    static PartitionState read(Draft agreed) {
-        if (agreed.cas.isPlain()) {
-            var plain = agreed.cas.plain();
-            agreed.head = plain.head();
-            agreed.bytes = plain.bytes();
-            agreed.epoch = plain.epoch();
-            agreed.from = plain.from();
+    static PartitionState read(Draft committed) {
+        if (committed.cas.isPlain()) {
+            var plain = committed.cas.plain();
+            committed.head = plain.head();
+            committed.bytes = plain.bytes();
+            committed.epoch = plain.epoch();
+            committed.from = plain.from();
         }
-        return new PartitionState(agreed);
+        return new PartitionState(committed);
     }
 
     /** Returns the partition's number, from 0. */
@@ -103,9 +103,9 @@ final class PartitionState {
     }
 
     /** Returns the state after a conditional write by this store that stores the append under this epoch. */
-    PartitionState agreedOn(Append append, long epoch, UUID self) {
+    PartitionState afterConditionalWrite(Append append, long epoch, UUID self) {
         var after = after(append, epoch);
-        after.cas = is.cas.agreed(append.lastRevision(), self);
+        after.cas = is.cas.committed(append.lastRevision(), self);
         return new PartitionState(after);
     }
 
@@ -136,11 +136,11 @@ final class PartitionState {
     }
 
     /** Returns the state after a conditional write by this store that changes the seal and the deletion mark, but no events. */
-    PartitionState agreedOn(boolean isSealed, long deleted, UUID self) {
+    PartitionState afterConditionalWrite(boolean isSealed, long deleted, UUID self) {
         var after = new Draft(is);
         after.isSealed = isSealed;
         after.deleted = deleted;
-        after.cas = is.cas.agreed(is.head, self);
+        after.cas = is.cas.committed(is.head, self);
         return new PartitionState(after);
     }
 
@@ -159,9 +159,9 @@ final class PartitionState {
     PartitionState takenOver(boolean isLastThere, UUID self) {
         // Version 2 deleted the keys of a partition with a timestamp of the clock, which hides keys that are added
         // plainly.
-        var isUnfit = is.cas.term().equals(Term.NONE) && is.deleted >= is.first;
+        var mustSeal = is.cas.term().equals(Term.NONE) && is.deleted >= is.first;
         var kept = isLastThere || !is.cas.isPlain() ? this : withoutLast();
-        return kept.agreedOn(isUnfit, is.deleted, self);
+        return kept.afterConditionalWrite(mustSeal, is.deleted, self);
     }
 
     /** Returns the number of events in the last append. */

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /** Sends requests, and detects whether the cluster responds. Futures are completed on the driver's threads. */
 final class Requests implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
-    private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration START_PAUSE = Duration.ofMillis(250);
 
     /** The number of requests for one operation at the same time. */
@@ -67,16 +67,16 @@ final class Requests implements AutoCloseable {
      * @param otherwise returns a substitute for the result after such a failure, or an empty result to repeat the operation
      */
     static <T> T repeat(Supplier<T> request, Function<DriverException, Optional<T>> otherwise) {
-        var end = System.nanoTime() + START_PATIENCE.toNanos();
+        var end = System.nanoTime() + STARTUP_TIMEOUT.toNanos();
         while (true) {
             try {
                 return request.get();
             } catch (DriverException failure) {
-                if (!Silence.isSilence(failure)) throw failure;
+                if (!RequestFailure.isTransient(failure)) throw failure;
                 var other = otherwise.apply(failure);
                 if (other.isPresent()) return other.get();
                 if (System.nanoTime() - end > 0) throw failure;
-                LOG.info("Cassandra is asked again: {}", failure.toString());
+                LOG.info("retrying a request to Cassandra: {}", failure.toString());
             }
             LockSupport.parkNanos(START_PAUSE.toNanos());
         }
@@ -172,9 +172,9 @@ final class Requests implements AutoCloseable {
     private void note(@Nullable Throwable failure) {
         // Replicas report a failed read at once, for example if they would have to skip too many deleted rows.
         var isAnswer =
-                failure == null || Silence.isAnswer(unwrap(failure)) || unwrap(failure) instanceof ReadFailureException;
+                failure == null || RequestFailure.isAnswer(unwrap(failure)) || unwrap(failure) instanceof ReadFailureException;
         if (isAnswer) breaker.onAnswer();
-        else breaker.onSilence(System.nanoTime());
+        else breaker.onNoResponse(System.nanoTime());
     }
 
     /**
@@ -205,7 +205,7 @@ final class Requests implements AutoCloseable {
             failures = 0;
         }
 
-        synchronized void onSilence(long now) {
+        synchronized void onNoResponse(long now) {
             if (failures < failuresMax) failures++;
             if (failures == failuresMax) tryAgainAt = now + pauseNanos;
         }
@@ -281,7 +281,7 @@ final class Requests implements AutoCloseable {
     }
 
     /** The outcome of a request that failed. */
-    enum Silence {
+    enum RequestFailure {
         /** It was not executed and never will be. */
         NOTHING_DONE,
         /** It may have been executed, or may still be. */
@@ -292,12 +292,12 @@ final class Requests implements AutoCloseable {
          * connection, the statement was invalid, too few replicas were available (Paxos v2 checks that before it proposes), or the node was
          * still joining. All other failures are uncertain.
          */
-        static Silence of(Throwable failure) {
+        static RequestFailure of(Throwable failure) {
             if (failure instanceof NoNodeAvailableException) return NOTHING_DONE;
             if (failure instanceof AllNodesFailedException all)
                 return all.getAllErrors().values().stream()
                                 .flatMap(List::stream)
-                                .allMatch(Silence::isRefusal)
+                                .allMatch(RequestFailure::isRefusal)
                         ? NOTHING_DONE
                         : UNCERTAIN;
             return isRefusal(failure) ? NOTHING_DONE : UNCERTAIN;
@@ -309,7 +309,7 @@ final class Requests implements AutoCloseable {
         }
 
         /** Returns whether a retry may help: no node responded, or a node responded that could not reach the others. */
-        static boolean isSilence(Throwable failure) {
+        static boolean isTransient(Throwable failure) {
             return failure instanceof NotServing || failure instanceof DriverException && !isAnswer(failure);
         }
 
@@ -323,7 +323,7 @@ final class Requests implements AutoCloseable {
             if (cause instanceof OutcomeUnknown unknown) return unknown;
             if (cause instanceof DamagedRecord damaged) return damaged;
             if (cause instanceof LostCursor lost) return lost;
-            return new NotServing("Cassandra did not carry the request out: " + cause.getMessage(), cause);
+            return new NotServing("Cassandra did not execute the request: " + cause.getMessage(), cause);
         }
 
         private static boolean isRefusal(Throwable failure) {

@@ -50,8 +50,8 @@ final class RingChecks {
      * Rejects a scope that differs from that of earlier nodes: two parts of a cluster that use different replicas would not fence each
      * other. The first node stores its choice with a transaction of all datacenters.
      */
-    void requireOneElectorate() {
-        var ours = electorate();
+    void requireSameVotingReplicas() {
+        var ours = votingReplicas();
         var theirs = new MetaTable(session, keyspace, scope).establish("electorate", ours);
         if (theirs.equals(ours)) return;
         throw new UnusableStore("appends to the keyspace " + keyspace + " are agreed on by \"" + theirs
@@ -93,7 +93,7 @@ final class RingChecks {
                 .toList();
     }
 
-    private String electorate() {
+    private String votingReplicas() {
         if (scope == CassandraSettings.Scope.GLOBAL) return "all datacenters";
         return session.getMetadata().getNodes().values().stream()
                 .filter(node -> node.getDistance() == NodeDistance.LOCAL)

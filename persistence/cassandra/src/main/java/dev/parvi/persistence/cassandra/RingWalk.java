@@ -28,7 +28,7 @@ final class RingWalk {
         try {
             place = cursor.isEmpty() ? Long.MIN_VALUE : Long.parseLong(cursor);
         } catch (NumberFormatException wrong) {
-            return CompletableFuture.failedFuture(new LostCursor(cursor, "it is no place on a ring"));
+            return CompletableFuture.failedFuture(new LostCursor(cursor, "it is not a Cassandra token"));
         }
         return requests.sendForAll(cql.findPartitions(place, max)).thenCompose(rows -> {
             var next = rows.size() < max

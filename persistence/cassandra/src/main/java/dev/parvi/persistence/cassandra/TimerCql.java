@@ -8,8 +8,8 @@ import dev.parvi.persistence.TimerStore.Timer;
 import dev.parvi.persistence.cassandra.OpenTimes.Limit;
 
 /**
- * Prepares the statements for timers. All of them use a quorum and can be repeated. The timestamps of writes are no times of a clock, so the
- * clocks of nodes need not agree.
+ * Prepares the statements for timers. All of them use a quorum and can be repeated. Write timestamps do not come from a
+ * clock, so the clocks of nodes need not agree.
  */
 final class TimerCql {
     /** The last change of a revision. */
@@ -50,7 +50,7 @@ final class TimerCql {
         findTimes = session.prepare(
                 "SELECT time, entity, name, revision FROM " + time + " WHERE owner = ? AND time >= ? AND time <= ?");
         findDone = session.prepare("SELECT done FROM " + time + " WHERE owner = ? LIMIT 1");
-        // The row before all others lets findDone end there, instead of behind all deleted rows.
+        // This row precedes all others, so that findDone stops there and need not skip all deleted rows.
         moveDone = session.prepare("INSERT INTO " + time
                 + "(owner, time, entity, name, revision, done) VALUES (?, -1, '', '', 0, ?)" + " USING TIMESTAMP ?");
     }

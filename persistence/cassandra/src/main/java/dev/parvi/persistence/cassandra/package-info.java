@@ -58,7 +58,7 @@
  *
  * <p>A request that timed out may have been executed, or may still be. The store takes over the entity, which settles the outcome, and
  * appends again if the revision is free. Callers get {@code OutcomeUnknown} only if the cluster does not answer for {@code
- * resolve-timeout}. {@code Requests.Silence} lists the failures that prove that nothing was written.
+ * resolve-timeout}. {@code Requests.RequestFailure} lists the failures that prove that nothing was written.
  *
  * <h2>Readers</h2>
  *

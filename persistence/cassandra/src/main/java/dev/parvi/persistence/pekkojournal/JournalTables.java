@@ -68,7 +68,7 @@ final class JournalTables {
                 .orElse("");
         if (!partitioner.endsWith("Murmur3Partitioner"))
             throw new UnusableStore(
-                    "the ring's partitioner is " + partitioner + ": only Murmur3Partitioner is supported");
+                    "the cluster's partitioner is " + partitioner + ": only Murmur3Partitioner is supported");
         if (keyspaceName.isEmpty())
             throw new UnusableStore("the journal's URL names no keyspace: " + others(session, settings.table()));
         var keyspace = session.getMetadata().getKeyspace(CqlIdentifier.fromCql(keyspaceName));
@@ -190,6 +190,6 @@ final class JournalTables {
                 .map(keyspace -> keyspace.getName().asCql(true))
                 .sorted()
                 .collect(Collectors.joining(", "));
-        return found.isEmpty() ? "no keyspace of this ring has such a journal" : "journals are in " + found;
+        return found.isEmpty() ? "no keyspace of this cluster has such a journal" : "journals are in " + found;
     }
 }

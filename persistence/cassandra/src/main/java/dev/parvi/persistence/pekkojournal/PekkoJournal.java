@@ -194,8 +194,8 @@ public final class PekkoJournal implements AutoCloseable {
     private static <T> T guarded(Supplier<T> reading) {
         try {
             return reading.get();
-        } catch (DriverException silence) {
-            throw new UnusableStore("the journal could not be read completely: " + silence.getMessage(), silence);
+        } catch (DriverException noResponse) {
+            throw new UnusableStore("the journal could not be read completely: " + noResponse.getMessage(), noResponse);
         }
     }
 }

@@ -12,26 +12,26 @@ import java.util.function.BiConsumer;
  */
 final class ReplayRule {
     private final Filter filter;
-    private final BiConsumer<JournalEvent, Fate> onJudged;
+    private final BiConsumer<JournalEvent, Fate> onDecided;
     private final ArrayDeque<JournalEvent> window = new ArrayDeque<>();
     private final LinkedHashSet<String> oldWriters = new LinkedHashSet<>();
     private String writer = "";
     private long highest = -1;
     private boolean hasFailed;
 
-    ReplayRule(Filter filter, BiConsumer<JournalEvent, Fate> onJudged) {
+    ReplayRule(Filter filter, BiConsumer<JournalEvent, Fate> onDecided) {
         this.filter = filter;
-        this.onJudged = onJudged;
+        this.onDecided = onDecided;
     }
 
     /** Adds the next event that the journal delivers. */
     void offer(JournalEvent event) {
         if (filter.mode() == Mode.OFF) {
-            onJudged.accept(event, Fate.KEPT);
+            onDecided.accept(event, Fate.KEPT);
             return;
         }
         if (hasFailed) {
-            onJudged.accept(event, Fate.NOT_REACHED);
+            onDecided.accept(event, Fate.NOT_REACHED);
             return;
         }
         if (window.size() == filter.windowSize()) keep(window.removeFirst());
@@ -79,7 +79,7 @@ final class ReplayRule {
         }
         if (filter.mode() == Mode.REPAIR_BY_DISCARD_OLD) {
             window.removeIf(waiting -> waiting.sequenceNr() >= highest);
-            overtaken.forEach(gone -> onJudged.accept(gone, Fate.OVERTAKEN));
+            overtaken.forEach(gone -> onDecided.accept(gone, Fate.OVERTAKEN));
         }
         window.addLast(event);
     }
@@ -87,17 +87,17 @@ final class ReplayRule {
     private void reject(JournalEvent event, Fate fate) {
         if (filter.mode() == Mode.FAIL) fail(event);
         else if (filter.mode() == Mode.WARN) window.addLast(event);
-        else onJudged.accept(event, fate);
+        else onDecided.accept(event, fate);
     }
 
     private void fail(JournalEvent event) {
         hasFailed = true;
-        window.forEach(waiting -> onJudged.accept(waiting, Fate.NOT_REACHED));
+        window.forEach(waiting -> onDecided.accept(waiting, Fate.NOT_REACHED));
         window.clear();
-        onJudged.accept(event, Fate.NOT_REACHED);
+        onDecided.accept(event, Fate.NOT_REACHED);
     }
 
     private void keep(JournalEvent event) {
-        onJudged.accept(event, Fate.KEPT);
+        onDecided.accept(event, Fate.KEPT);
     }
 }

@@ -30,8 +30,8 @@ CREATE TABLE IF NOT EXISTS event(
   PRIMARY KEY((entity, bucket), kind, number, revision)
 );
 
--- Short cuts, never the truth: a snapshot counts only if the journal holds the event that it ends with. The writer is part of the
--- key, where there is one: so nobody's snapshot replaces another's.
+-- Snapshots only shorten a replay: a snapshot is valid only if the journal contains its last event. The writer, if any,
+-- is part of the key, so snapshots of different writers do not replace each other.
 CREATE TABLE IF NOT EXISTS snapshot(
   entity text,
   revision bigint,

@@ -1,7 +1,7 @@
 -- The change feed: what is needed to find the events of all entities in the order of epochs, without a second copy of them.
 
--- The number of the epoch, by which announcements are sorted. It is moved by lightweight transaction and read at quorum; a read must never
--- see less than one before it, so replicas are repaired before it is answered. Epochs before "first" are forgotten.
+-- The current epoch, by which announcements are sorted. It is advanced by a lightweight transaction and read at quorum.
+-- Reads must be monotonic, so read repair is blocking. Epochs before "first" are deleted.
 CREATE TABLE IF NOT EXISTS feed_epoch(
   feed tinyint PRIMARY KEY,
   current bigint,
@@ -10,8 +10,8 @@ CREATE TABLE IF NOT EXISTS feed_epoch(
 
 INSERT INTO feed_epoch(feed, current, first) VALUES (0, 1, 1) IF NOT EXISTS;
 
--- Announcements, written plainly and before the append: in this epoch the entity has events from "revision" on, which lies in this
--- partition of its history. An entity is announced once an epoch, by whoever appends first.
+-- Announcements, written plainly before the append: in this epoch the entity has events from "revision" on, starting in
+-- this partition of its history. An entity is announced once per epoch, by the first store that appends.
 CREATE TABLE IF NOT EXISTS feed_mark(
   epoch bigint,
   slice int,
@@ -24,7 +24,7 @@ CREATE TABLE IF NOT EXISTS feed_mark(
 -- The epoch under which an event was announced; null for events of older releases.
 ALTER TABLE event ADD IF NOT EXISTS epoch bigint;
 
--- The same of the partition's last append, and the revision of that append's first event.
+-- The epoch of the partition's last append, and the revision of that append's first event.
 ALTER TABLE event ADD IF NOT EXISTS last_epoch bigint static;
 
 ALTER TABLE event ADD IF NOT EXISTS last_from bigint static;

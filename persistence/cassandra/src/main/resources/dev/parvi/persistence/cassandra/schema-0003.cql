@@ -1,25 +1,26 @@
--- Events without a transaction each: whoever has made the last agreed change of a partition may add to it plainly, until somebody
--- else raises a fence.
+-- Appends without a transaction: the store that made the last conditional write to a partition may append to it
+-- plainly, until another store writes a fence.
 
--- Counts the agreed changes of the partition.
+-- The term: the number of conditional writes to the partition.
 ALTER TABLE event ADD IF NOT EXISTS turn bigint static;
 
 -- The store that made the last of them.
 ALTER TABLE event ADD IF NOT EXISTS owner uuid static;
 
--- What the owner has added plainly since: the turn in which it did so, then "head", "bytes", "last_epoch" and "last_from" as they are
--- now. Of another turn than the partition's it means nothing. Timestamps of plain writes are no times: they grow with turn and revision.
+-- The state after the owner's plain appends: their term, then the current "head", "bytes", "last_epoch" and
+-- "last_from". It is ignored if the term is not that of the partition. Timestamps of plain writes are not times: they
+-- grow with term and revision.
 ALTER TABLE event ADD IF NOT EXISTS plain frozen<list<bigint>> static;
 
--- The turn in which somebody was last about to take the partition over: written plainly, before he looks for what was added last. Whether that
--- stays is open until the turn has passed.
+-- The term in which the latest takeover began. Written plainly, before the new owner reads the last append. Whether
+-- that append is kept is undecided until the term has ended.
 ALTER TABLE event ADD IF NOT EXISTS taken bigint static;
 
--- By what the event's idempotency key is found, see the rows of kind 1; null for none.
+-- The hash of the event's idempotency key, as in the rows of kind 1. Null if there is no key.
 ALTER TABLE event ADD IF NOT EXISTS key bigint;
 
--- Fences, addressed to an owner: how many entities the other store has taken from it, and the last of them. They are written and read
--- at quorum, and a read must never see less than one before it: so replicas are repaired before it is answered.
+-- Fences, addressed to an owner: how many entities the other store has taken over, and the latest of them. They are
+-- written and read at quorum. Reads must be monotonic, so read repair is blocking.
 CREATE TABLE IF NOT EXISTS fence(
   owner uuid,
   taker uuid,
@@ -28,7 +29,8 @@ CREATE TABLE IF NOT EXISTS fence(
   PRIMARY KEY(owner, taker)
 ) WITH read_repair = 'BLOCKING' AND speculative_retry = 'MIN(99p,250ms)';
 
--- Appends wait for these reads. A replica that is silent must not hold them up for longer, however slow the ring was lately.
+-- Appends wait for these reads. An unresponsive replica must not delay them for longer, however slow the cluster was
+-- recently.
 ALTER TABLE event WITH speculative_retry = 'MIN(99p,250ms)';
 
 ALTER TABLE feed_epoch WITH speculative_retry = 'MIN(99p,250ms)';

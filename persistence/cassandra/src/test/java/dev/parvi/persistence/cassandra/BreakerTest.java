@@ -11,25 +11,25 @@ final class BreakerTest {
     private final Breaker breaker = new Breaker(3, Duration.ofMillis(100));
 
     @Test
-    void a_few_silences_change_nothing() {
-        breaker.onSilence(0);
-        breaker.onSilence(0);
+    void a_few_timeouts_do_not_open_the_breaker() {
+        breaker.onNoResponse(0);
+        breaker.onNoResponse(0);
         assertThat(breaker.permits(0)).isTrue();
     }
 
     @Test
     void an_answer_starts_the_count_again() {
         for (var round = 0; round < 10; round++) {
-            breaker.onSilence(0);
-            breaker.onSilence(0);
+            breaker.onNoResponse(0);
+            breaker.onNoResponse(0);
             breaker.onAnswer();
         }
         assertThat(breaker.permits(0)).isTrue();
     }
 
     @Test
-    void after_enough_silences_one_request_a_pause_is_let_through() {
-        for (var n = 0; n < 3; n++) breaker.onSilence(0);
+    void after_enough_timeouts_one_request_per_pause_is_permitted() {
+        for (var n = 0; n < 3; n++) breaker.onNoResponse(0);
         assertThat(breaker.permits(PAUSE - 1)).isFalse();
         assertThat(breaker.permits(PAUSE)).isTrue();
         assertThat(breaker.permits(PAUSE)).isFalse();
@@ -37,8 +37,8 @@ final class BreakerTest {
     }
 
     @Test
-    void the_first_answer_lets_all_through_again() {
-        for (var n = 0; n < 5; n++) breaker.onSilence(0);
+    void the_first_response_closes_the_breaker() {
+        for (var n = 0; n < 5; n++) breaker.onNoResponse(0);
         breaker.onAnswer();
         assertThat(breaker.permits(1)).isTrue();
         assertThat(breaker.permits(1)).isTrue();
@@ -46,7 +46,7 @@ final class BreakerTest {
 
     @Test
     void a_clock_that_begins_below_zero_or_overflows_does_no_harm() {
-        for (var n = 0; n < 3; n++) breaker.onSilence(Long.MAX_VALUE - 1);
+        for (var n = 0; n < 3; n++) breaker.onNoResponse(Long.MAX_VALUE - 1);
         assertThat(breaker.permits(Long.MAX_VALUE)).isFalse();
         assertThat(breaker.permits(Long.MAX_VALUE - 1 + PAUSE)).isTrue();
     }

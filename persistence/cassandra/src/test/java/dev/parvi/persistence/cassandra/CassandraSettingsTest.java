@@ -45,7 +45,7 @@ final class CassandraSettingsTest {
     }
 
     @Test
-    void every_key_maps() {
+    void every_key_is_read() {
         assertThat(settings(
                         "datacenter = dc1",
                         "keyspace = other",
@@ -107,14 +107,14 @@ final class CassandraSettingsTest {
         "tls.enabled, perhaps",
         "password-file, nowhere/to/be/found",
     })
-    void a_wrong_value_is_refused_by_its_key(String key, String value) {
+    void an_invalid_value_is_reported_with_its_key(String key, String value) {
         assertThatThrownBy(() -> settings(key + " = " + value))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("parvi.persistence.cassandra." + key);
     }
 
     @Test
-    void the_password_may_lie_in_a_file() throws IOException {
+    void the_password_can_be_read_from_a_file() throws IOException {
         var file = Files.writeString(folder.resolve("password"), "from a file\n");
         var settings = settings("user = alice", "password-file = \"" + file + "\"");
         assertThat(settings.login().password()).isEqualTo("from a file");

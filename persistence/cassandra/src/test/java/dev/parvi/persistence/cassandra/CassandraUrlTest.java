@@ -35,7 +35,7 @@ final class CassandraUrlTest {
         "cassandra://h:65536, has the port 65536",
         "cassandra://h:x, has the contact point",
     })
-    void what_is_wrong_is_named(String url, String what) {
+    void an_invalid_url_is_reported_with_the_reason(String url, String what) {
         assertThatThrownBy(() -> CassandraUrl.parse(url))
                 .isInstanceOf(UnusableStore.class)
                 .hasMessageStartingWith("parvi.persistence.store ")

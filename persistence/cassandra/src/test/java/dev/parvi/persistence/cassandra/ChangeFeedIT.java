@@ -27,12 +27,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What can go wrong between an announcement and the append that it announces. */
+/** Tests failures between an announcement and its append. */
 final class ChangeFeedIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private String url = OneNode.emptyUrl(getClass());
-    private final List<String> told = new ArrayList<>();
+    private final List<String> delivered = new ArrayList<>();
     private String cursor = "";
 
     @Test
@@ -44,13 +44,13 @@ final class ChangeFeedIT {
             var late = slow.append(appendOf("late", 0, "w", "late"));
             letEpochsPass(store, faults);
             assertThat(get(late)).isEqualTo(new Appended(1));
-            awaitTold(store, "late 1");
+            awaitDelivered(store, "late 1");
         }
     }
 
-    /** As a machine does that is halted and goes on: what it knows of the epoch seems to be of just now. */
+    /** Simulates a machine that is suspended and resumed: its last read of the epoch still seems recent. */
     @Test
-    void an_append_of_a_process_whose_clocks_stood_still_with_it_is_announced_again() {
+    void an_append_of_a_process_whose_clocks_stopped_with_it_is_announced_again() {
         var faults = new Faults();
         try (var halted = faults.open(url);
                 var store = OneNode.openFast(url)) {
@@ -59,9 +59,9 @@ final class ChangeFeedIT {
             faults.mayBeSent = new CompletableFuture<>();
             var late = halted.append(appendOf("late", 0, "w", "late"));
             letEpochsPass(store, faults);
-            assertThat(get(late)).as("nobody has noticed").isEqualTo(new Appended(1));
+            assertThat(get(late)).as("not detected yet").isEqualTo(new Appended(1));
             faults.goOn();
-            awaitTold(store, "late 1");
+            awaitDelivered(store, "late 1");
         }
     }
 
@@ -71,15 +71,15 @@ final class ChangeFeedIT {
         try (var slow = faults.open(url, "cassandra.resolve-timeout = 8s", "cassandra.request-timeout = 7s");
                 var store = OneNode.openFast(url)) {
             faults.mayBeSent = new CompletableFuture<>();
-            faults.isLastWord = true;
+            faults.isLastRequest = true;
             var late = slow.append(appendOf("late", 0, "w", "late"));
             letEpochsPass(store, faults);
             assertThat(failureOf(late)).hasMessageContaining("change feed");
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> new StoreClient(store).head("late") == 1);
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> new StoreClient(store).head("late") == 1);
             new StoreClient(store).append("late", 1, "v", "next");
-            awaitTold(store, "late 1");
-            awaitTold(store, "late 2");
-            assertThat(told).containsSubsequence("late 1", "late 2");
+            awaitDelivered(store, "late 1");
+            awaitDelivered(store, "late 2");
+            assertThat(delivered).containsSubsequence("late 1", "late 2");
         }
     }
 
@@ -107,15 +107,15 @@ final class ChangeFeedIT {
     }
 
     @Test
-    void a_cursor_whose_announcements_are_forgotten_is_lost() {
+    void a_cursor_whose_announcements_were_deleted_is_lost() {
         try (var store = OneNode.openFast(url)) {
             new StoreClient(store).append("a", 0, "w", "one");
             var end = get(store.feedEnd());
             OneNode.moveEpoch(keyspace(), 100, 10);
             assertThat(failureOf(store.feed(Slices.ALL, "", end, 10)))
                     .isInstanceOf(LostCursor.class)
-                    .hasMessageContaining("forgotten");
-            awaitTold(store, "a 1");
+                    .hasMessageContaining("were deleted");
+            awaitDelivered(store, "a 1");
         }
     }
 
@@ -138,11 +138,11 @@ final class ChangeFeedIT {
         assertThat(EventStore.migrate(OneNode.config(url)))
                 .contains("went from schema version 1 to " + CassandraSchema.VERSION);
         try (var store = OneNode.openFast(url)) {
-            awaitTold(store, "a 2");
+            awaitDelivered(store, "a 2");
             assertThat(new StoreClient(store).records("a")).containsExactly("old 1", "old 2");
             new StoreClient(store).append("a", 2, "v", "three");
-            awaitTold(store, "a 3");
-            assertThat(told).containsExactly("a 1", "a 2", "a 3");
+            awaitDelivered(store, "a 3");
+            assertThat(delivered).containsExactly("a 1", "a 2", "a 3");
         }
     }
 
@@ -158,29 +158,32 @@ final class ChangeFeedIT {
                 "INSERT INTO " + keyspace() + ".meta(name, value) VALUES ('schema-version', '1') IF NOT EXISTS");
     }
 
-    /** Sends the append that is held when the epoch of its announcement is over. Other events come all the time, so the feed goes on. */
+    /**
+     * Sends the held append after the epoch of its announcement has ended. Other events keep arriving, so the feed
+     * advances.
+     */
     private void letEpochsPass(EventStore store, Faults faults) {
         get(faults.held);
         var client = new StoreClient(store);
         var over = OneNode.epoch(keyspace()) + Epochs.OPEN + 2;
-        for (var revision = 0; OneNode.epoch(keyspace()) < over || !told.contains("steady 1"); revision++) {
+        for (var revision = 0; OneNode.epoch(keyspace()) < over || !delivered.contains("steady 1"); revision++) {
             client.append("steady", revision, "w", "tick");
             follow(store);
         }
         faults.mayBeSent.complete(null);
     }
 
-    private void awaitTold(EventStore store, String event) {
-        await().atMost(PATIENCE).until(() -> {
+    private void awaitDelivered(EventStore store, String event) {
+        await().atMost(TIMEOUT).until(() -> {
             follow(store);
-            return told.contains(event);
+            return delivered.contains(event);
         });
     }
 
     private void follow(EventStore store) {
         var page = get(store.feed(Slices.ALL, "", cursor, 100));
         assertThat(page.damaged()).isEmpty();
-        page.events().forEach(event -> told.add(event.entity() + " " + event.revision()));
+        page.events().forEach(event -> delivered.add(event.entity() + " " + event.revision()));
         cursor = page.next();
     }
 
@@ -188,11 +191,11 @@ final class ChangeFeedIT {
         return url.substring(url.lastIndexOf('/') + 1);
     }
 
-    /** Holds appends until the test lets them be sent, and perhaps sends nothing after them. */
+    /** Holds appends until the test releases them, and optionally sends no requests after them. */
     private static final class Faults {
         final CompletableFuture<Void> held = new CompletableFuture<>();
         volatile CompletableFuture<Void> mayBeSent = CompletableFuture.completedFuture(null);
-        volatile boolean isLastWord;
+        volatile boolean isLastRequest;
         private volatile boolean isSilent;
         private final CompletableFuture<Void> goesOn = new CompletableFuture<>();
         private volatile boolean isHalted;
@@ -220,10 +223,10 @@ final class ChangeFeedIT {
         }
 
         EventStore open(String url, String... changes) {
-            var patient =
+            var longTimeouts =
                     new ArrayList<>(List.of("cassandra.request-timeout = 20s", "cassandra.resolve-timeout = 30s"));
-            patient.addAll(List.of(changes));
-            var config = OneNode.config(url, patient.toArray(String[]::new));
+            longTimeouts.addAll(List.of(changes));
+            var config = OneNode.config(url, longTimeouts.toArray(String[]::new));
             return CassandraStore.open(
                     OneNode.settings(url),
                     CassandraSettings.from(config),
@@ -232,7 +235,7 @@ final class ChangeFeedIT {
         }
 
         private CqlSession session(CqlSession real) {
-            return BentSession.sending(real, request -> {
+            return InterceptedSession.sending(real, request -> {
                 if (isSilent) return CompletableFuture.failedFuture(new IllegalStateException("cut off"));
                 if (request instanceof BatchStatement append) return late(append, real);
                 return isHalted && isReadOfEpoch(request)
@@ -250,7 +253,7 @@ final class ChangeFeedIT {
             if (!mayBeSent.isDone()) held.complete(null);
             return mayBeSent
                     .thenCompose(on -> real.executeAsync(append))
-                    .whenComplete((done, failure) -> isSilent = isLastWord);
+                    .whenComplete((done, failure) -> isSilent = isLastRequest);
         }
     }
 }

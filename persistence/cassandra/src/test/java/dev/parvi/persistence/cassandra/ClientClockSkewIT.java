@@ -1,6 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
-/** Clocks that differ between the nodes of Parvi only. */
+/** Tests clock skew between the nodes of Parvi only. */
 final class ClientClockSkewIT extends ClockSkewConformance {
     @Override
     ThreeCoordinators open(String keyspace, String... changes) {

@@ -20,7 +20,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What nodes of Parvi store and delete in turn while their clocks differ. Nothing that was acknowledged may depend on whose clock says what. */
+/**
+ * Tests nodes of Parvi that store and delete in turn while their clocks differ. No acknowledged write may depend on a
+ * clock.
+ */
 abstract class ClockSkewConformance {
     static final Duration[] CLIENTS = {Duration.ofMinutes(10), Duration.ofMinutes(-10), Duration.ZERO};
     private static final int ENTITIES = 4;
@@ -28,7 +31,7 @@ abstract class ClockSkewConformance {
     private static final Duration SERVED_WITHIN = Duration.ofMinutes(2);
     private static final long SEED = 20_261_125;
 
-    /** Stores whose clocks are wrong by {@link #CLIENTS}, on a keyspace that no other test uses. */
+    /** Opens stores whose clocks are skewed by {@link #CLIENTS}, on a keyspace that no other test uses. */
     abstract ThreeCoordinators open(String keyspace, String... changes);
 
     @Test
@@ -44,9 +47,9 @@ abstract class ClockSkewConformance {
         }
     }
 
-    /** Each is stored once, whichever way round the two clocks are wrong. */
+    /** Each is stored once, regardless of which clock is ahead. */
     @Test
-    void an_event_and_its_key_that_follow_a_deletion_are_not_eaten_by_it() {
+    void a_deletion_does_not_hide_a_later_event_or_its_key() {
         try (var stores = open("tombstones")) {
             for (var deleting = 0; deleting < 3; deleting++) {
                 for (var appending = 0; appending < 3; appending++) {
@@ -64,7 +67,7 @@ abstract class ClockSkewConformance {
                             assertThat(reader.find(entity, "k2")).as(entity).isEmpty();
                         });
                     }
-                    // A deletion is not undone by a writer whose clock is before it.
+                    // A writer whose clock is behind does not undo a deletion.
                     served(() ->
                             assertThat(writer.append(entity, 1, "w", "k2!")).isEqualTo(new Fenced(3)));
                 }
@@ -91,9 +94,12 @@ abstract class ClockSkewConformance {
         }
     }
 
-    /** What a wrong clock costs: one that is deleted by hand may stay, and one that is saved again may be gone. Neither lies. */
+    /**
+     * With clock skew, an explicitly deleted snapshot may remain, and one that is saved again may be missing. Neither
+     * leads to a wrong state.
+     */
     @Test
-    void a_snapshot_that_is_deleted_and_saved_again_is_true_if_it_is_there() {
+    void a_snapshot_that_is_deleted_and_saved_again_is_correct_if_it_exists() {
         try (var stores = open("again")) {
             var seen = new ArrayList<Optional<String>>();
             for (var deleting = 0; deleting < 3; deleting++) {
@@ -120,12 +126,12 @@ abstract class ClockSkewConformance {
                 }
             }
             assertThat(seen)
-                    .as("seen both: the clients' clocks are wrong")
+                    .as("both results occur, so the clients' clocks are skewed")
                     .contains(Optional.empty(), Optional.of("s2"));
         }
     }
 
-    /** What one entity must look like. */
+    /** The expected state of one entity. */
     private static final class History {
         private final String entity;
         private final List<String> events = new ArrayList<>();
@@ -165,7 +171,7 @@ abstract class ClockSkewConformance {
                 .atMost(SERVED_WITHIN)
                 .ignoreExceptionsMatching(
                         failure -> failure instanceof CompletionException && failure.getCause() instanceof NotServing)
-                // Awaitility takes null for no answer.
+                // Awaitility treats null as a missing result.
                 .until(() -> Optional.ofNullable(request.get()), answer -> true)
                 .orElse(null);
     }

@@ -29,8 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A ring whose second node is ten minutes ahead and whose third is ten behind, asked through each of them in turn by nodes of Parvi
- * whose clocks are as wrong, and differently so. Nothing that was acknowledged may depend on whose clock says what.
+ * Tests a cluster whose second node is ten minutes ahead and whose third is ten minutes behind. Nodes of Parvi, whose
+ * clocks are skewed as much but differently, use each of them as the coordinator in turn. No acknowledged write may
+ * depend on a clock.
  */
 @Tag("long")
 final class ClockSkewIT extends ClockSkewConformance {
@@ -52,9 +53,9 @@ final class ClockSkewIT extends ClockSkewConformance {
                 3,
                 folder,
                 CassandraOptions.standard()
-                        // Else nodes drop each other's messages as too old, and nothing is served at all.
+                        // Otherwise nodes drop each other's messages as too old, and no request is served.
                         .with("internode_timeout", "false")
-                        // Whoever is behind gives way to a clock, not to a rival who would be done if it waited.
+                        // Back-off is useless here: contention comes from a clock, not from a competing writer.
                         .with("paxos_contention_min_wait", "0")
                         .with("paxos_contention_min_delta", "1ms")
                         .with("paxos_contention_max_wait", "2ms")
@@ -75,13 +76,13 @@ final class ClockSkewIT extends ClockSkewConformance {
         return ThreeCoordinators.open(servers, url, CLIENTS, changes);
     }
 
-    /** The control: the clocks are wrong, and writes that are ordered by them get lost. */
+    /** Negative control: the clocks are skewed, and writes that are ordered by them are lost. */
     @Test
-    void without_conditions_a_deletion_by_the_node_that_is_ahead_eats_what_is_written_after_it() {
+    void without_conditions_a_deletion_by_the_node_that_is_ahead_hides_later_writes() {
         try (var session = session("control")) {
             executeAt(session, AHEAD, "DELETE FROM control.event WHERE entity = 'a'");
             executeAt(session, BEHIND, "INSERT INTO control.event (entity, number) VALUES ('a', 1)");
-            // Of all nodes, since one alone may not have heard of the deletion.
+            // Reads from all nodes, because a single one may have missed the deletion.
             var all = SimpleStatement.newInstance("SELECT * FROM control.event WHERE entity = 'a'")
                     .setConsistencyLevel(ConsistencyLevel.ALL);
             assertThat(session.execute(all).all()).isEmpty();
@@ -89,25 +90,26 @@ final class ClockSkewIT extends ClockSkewConformance {
     }
 
     /**
-     * What a wrong clock costs, by Cassandra alone. Its Paxos v2 lets the look of a conditional write pass below the ballot of a later
-     * read, finds that it may not propose, and begins again without a higher ballot, until its time is up. So others than the node that is
-     * ahead write only what was written at least as late as it was read. Nothing is lost: whoever asks node after node gets through.
+     * Shows the effect of clock skew on Cassandra alone. Paxos v2 permits the read phase of a conditional write below
+     * the ballot of a later read, finds that it may not propose, and retries without a higher ballot until it times
+     * out. Nodes other than the one that is ahead can therefore write a partition only if its last write is at least as
+     * late as its last read. Nothing is lost: a client that tries each node in turn succeeds.
      */
     @Test
-    void after_a_look_by_the_node_that_is_ahead_only_that_one_can_write() {
+    void after_a_read_by_the_node_that_is_ahead_only_that_one_can_write() {
         var insert = "INSERT INTO looked.event (entity, number) VALUES ('a', %d) IF NOT EXISTS";
         try (var session = session("looked")) {
-            var look = SimpleStatement.newInstance("SELECT * FROM looked.event WHERE entity = 'a'")
+            var read = SimpleStatement.newInstance("SELECT * FROM looked.event WHERE entity = 'a'")
                     .setConsistencyLevel(ConsistencyLevel.SERIAL);
-            session.execute(look.setNode(connected(session, AHEAD)));
+            session.execute(read.setNode(connected(session, AHEAD)));
             for (var late : new int[] {RIGHT, BEHIND})
                 assertThatThrownBy(() -> executeAt(session, late, insert.formatted(1)))
                         .isInstanceOf(WriteTimeoutException.class);
-            assertThat(session.execute(look).all()).isEmpty();
+            assertThat(session.execute(read).all()).isEmpty();
             assertThat(executeAt(session, AHEAD, insert.formatted(1)).wasApplied())
                     .isTrue();
-            // From now on the last write is as late as any look, and they are told of a ballot to outbid.
-            session.execute(look.setNode(connected(session, AHEAD)));
+            // From now on the last write is as late as any read, so the other nodes learn which ballot to exceed.
+            session.execute(read.setNode(connected(session, AHEAD)));
             assertThat(executeAt(session, RIGHT, insert.formatted(2)).wasApplied())
                     .isTrue();
             assertThat(executeAt(session, BEHIND, insert.formatted(3)).wasApplied())
@@ -115,7 +117,7 @@ final class ClockSkewIT extends ClockSkewConformance {
         }
     }
 
-    /** Of the server's clocks, with a table of its own. */
+    /** Opens a session that uses server-side timestamps, and creates a table for it. */
     private static CqlSession session(String keyspace) {
         var config = DriverConfigLoader.programmaticBuilder()
                 .withClass(DefaultDriverOption.TIMESTAMP_GENERATOR_CLASS, ServerSideTimestampGenerator.class)

@@ -9,11 +9,11 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Stores that are closed while others use them. */
+/** Tests stores that are closed while they are in use. */
 final class ClosingIT {
     private static final int TIMES = 5;
     private static final int READERS = 32;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Test
     void every_request_is_answered_although_the_store_closes() throws InterruptedException {
@@ -25,7 +25,7 @@ final class ClosingIT {
             readers.forEach(Thread::start);
             Thread.sleep(100);
             store.close();
-            for (var reader : readers) reader.join(PATIENCE.toMillis());
+            for (var reader : readers) reader.join(TIMEOUT.toMillis());
             assertThat(readers).as("time " + time).noneMatch(Thread::isAlive);
         }
     }

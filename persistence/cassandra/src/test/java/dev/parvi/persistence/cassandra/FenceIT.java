@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Two stores on one keyspace, as two owners of one entity have them; and what would happen without the condition. */
+/** Tests two stores on one keyspace that both act as the owner of an entity, with and without fencing. */
 final class FenceIT {
     private static final int ROUNDS = 100;
     private static final Duration FROZEN = Duration.ofMinutes(1);
@@ -44,21 +44,21 @@ final class FenceIT {
     void an_owner_that_was_replaced_without_noticing_is_fenced() {
         var url = OneNode.emptyUrl(FenceIT.class);
         try (var old = OneNode.open(url);
-                var rightful = OneNode.open(url)) {
-            assertThat(lateAppend(old, rightful)).isEqualTo(new Fenced(2));
+                var newOwner = OneNode.open(url)) {
+            assertThat(lateAppend(old, newOwner)).isEqualTo(new Fenced(2));
             assertThat(new StoreClient(old).records("a")).containsExactly("first", "second");
         }
     }
 
-    /** The control: this test must see both being told that they have stored the same revision. */
+    /** Negative control: both stores must acknowledge the same revision. */
     @Test
     void without_a_check_for_fences_an_acknowledged_event_is_lost() {
         var url = OneNode.emptyUrl(FenceIT.class);
         OneNode.open(url).close();
-        try (var old = blind(url);
-                var rightful = OneNode.open(url)) {
-            assertThat(lateAppend(old, rightful)).isEqualTo(new Appended(2));
-            assertThat(new StoreClient(rightful).records("a")).containsExactly("first", "second");
+        try (var old = openIgnoringFences(url);
+                var newOwner = OneNode.open(url)) {
+            assertThat(lateAppend(old, newOwner)).isEqualTo(new Appended(2));
+            assertThat(new StoreClient(newOwner).records("a")).containsExactly("first", "second");
         }
     }
 
@@ -72,13 +72,13 @@ final class FenceIT {
         assertThat(appendAfterFreeze(Duration.ZERO, FROZEN)).isEqualTo(new Fenced(2));
     }
 
-    /** The control: such a fence is missed by an owner whose clocks both stood still. */
+    /** Negative control: an owner misses such a fence if both of its clocks have stopped. */
     @Test
     void without_a_running_clock_a_lost_fence_loses_an_event() {
         assertThat(appendAfterFreeze(Duration.ZERO, Duration.ZERO)).isEqualTo(new Appended(2));
     }
 
-    /** By clocks that run at twice the speed, to save time. */
+    /** Uses clocks that run at twice the speed, to save time. */
     @Test
     void an_owner_that_is_idle_for_long_keeps_its_entities() {
         var url = OneNode.emptyUrl(FenceIT.class);
@@ -101,37 +101,37 @@ final class FenceIT {
         var url = OneNode.emptyUrl(FenceIT.class);
         var thawed = new AtomicReference<>(CompletableFuture.<Void>completedFuture(null));
         var isLater = new AtomicBoolean();
-        UnaryOperator<CqlSession> frozen = real -> BentSession.sending(
+        UnaryOperator<CqlSession> frozen = real -> InterceptedSession.sending(
                 real,
                 request -> Objects.requireNonNull(thawed.get()).thenCompose(goesOn -> real.executeAsync(request)));
         var clocks = new Clocks(
                 () -> System.nanoTime() + (isLater.get() ? byNanos.toNanos() : 0),
                 () -> System.currentTimeMillis() + (isLater.get() ? byMillis.toMillis() : 0));
         var settings = CassandraSettings.from(OneNode.config(url));
-        try (var rightful = OneNode.open(url);
+        try (var newOwner = OneNode.open(url);
                 var old = CassandraStore.open(OneNode.settings(url), settings, frozen, clocks)) {
             assertThat(new StoreClient(old).append("a", 0, "old", "first")).isEqualTo(new Appended(1));
             var freeze = new CompletableFuture<Void>();
             thawed.set(freeze);
-            assertThat(new StoreClient(rightful).append("a", 1, "new", "second"))
+            assertThat(new StoreClient(newOwner).append("a", 1, "new", "second"))
                     .isEqualTo(new Appended(2));
             OneNode.execute("TRUNCATE " + url.substring(url.lastIndexOf('/') + 1) + ".fence");
             isLater.set(true);
             freeze.complete(null);
             var result = new StoreClient(old).append("a", 1, "old", "stale");
-            assertThat(new StoreClient(rightful).records("a")).containsExactly("first", "second");
+            assertThat(new StoreClient(newOwner).records("a")).containsExactly("first", "second");
             return result;
         }
     }
 
-    private static AppendResult lateAppend(EventStore old, EventStore rightful) {
+    private static AppendResult lateAppend(EventStore old, EventStore newOwner) {
         assertThat(new StoreClient(old).append("a", 0, "old", "first")).isEqualTo(new Appended(1));
-        assertThat(new StoreClient(rightful).append("a", 1, "new", "second")).isEqualTo(new Appended(2));
+        assertThat(new StoreClient(newOwner).append("a", 1, "new", "second")).isEqualTo(new Appended(2));
         return new StoreClient(old).append("a", 1, "old", "stale");
     }
 
     @Test
-    void a_record_that_was_changed_behind_our_back_is_named() {
+    void a_record_that_was_changed_externally_is_reported() {
         var url = OneNode.emptyUrl(FenceIT.class);
         var keyspace = url.substring(url.lastIndexOf('/') + 1);
         try (var store = OneNode.open(url)) {
@@ -151,7 +151,7 @@ final class FenceIT {
     }
 
     @Test
-    void a_keyspace_without_tables_is_refused_with_what_to_do() {
+    void a_keyspace_without_tables_is_refused_with_a_remedy() {
         assertThatThrownBy(() -> OneNode.open(OneNode.freshUrl(), "auto-migrate = off"))
                 .isInstanceOf(UnusableStore.class)
                 .hasMessageContaining("has no tables of Parvi")
@@ -169,13 +169,13 @@ final class FenceIT {
         OneNode.execute("UPDATE " + keyspace + ".meta SET value = '99' WHERE name = 'schema-version' IF EXISTS");
         assertThatThrownBy(() -> OneNode.open(url))
                 .isInstanceOf(UnusableStore.class)
-                .hasMessage("the keyspace " + keyspace + " has schema version 99, this release knows up to "
+                .hasMessage("the keyspace " + keyspace + " has schema version 99, but this release supports up to "
                         + CassandraSchema.VERSION + ":"
-                        + " start the release that made it, or a newer one");
+                        + " use the release that wrote it, or a newer one");
     }
 
     @Test
-    void a_node_that_would_agree_with_others_is_refused() {
+    void a_node_with_other_voting_replicas_is_refused() {
         var url = OneNode.emptyUrl(FenceIT.class);
         OneNode.open(url).close();
         OneNode.open(url, "cassandra.datacenter = datacenter1").close();
@@ -186,7 +186,7 @@ final class FenceIT {
     }
 
     @Test
-    void a_ring_that_does_not_answer_is_one_sentence() {
+    void an_unreachable_cluster_is_reported_in_one_sentence() {
         assertThatThrownBy(() -> OneNode.open("cassandra://127.0.0.1:1/nowhere"))
                 .isInstanceOf(UnusableStore.class)
                 .hasMessageStartingWith("no node of Cassandra answers at 127.0.0.1:1: is it running");
@@ -200,17 +200,17 @@ final class FenceIT {
                 .count();
     }
 
-    /** Asks for the fences of somebody who has none. */
-    private static EventStore blind(String url) {
+    /** Opens a store that never finds a fence, because it queries those of an owner that has none. */
+    private static EventStore openIgnoringFences(String url) {
         var common = OneNode.settings(url);
         var settings = CassandraSettings.from(OneNode.config(url));
         return CassandraStore.open(common, settings, FenceIT::withoutFences);
     }
 
     private static CqlSession withoutFences(CqlSession session) {
-        return BentSession.calling(session, "prepare", statement -> {
-            var isLook = statement.toString().startsWith("SELECT taker");
-            return session.prepare(isLook ? statement + " AND taker = " + new UUID(0, 0) : statement.toString());
+        return InterceptedSession.calling(session, "prepare", statement -> {
+            var isFenceCheck = statement.toString().startsWith("SELECT taker");
+            return session.prepare(isFenceCheck ? statement + " AND taker = " + new UUID(0, 0) : statement.toString());
         });
     }
 }

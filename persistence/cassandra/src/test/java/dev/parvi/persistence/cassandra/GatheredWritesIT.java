@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What a persistent actor sends while a write of its own is stuck comes as one request, however much it is. */
+/**
+ * Events that a persistent actor persists during a stalled write reach the journal as one request, regardless of their
+ * size.
+ */
 @Isolated("it freezes the server that others use")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class GatheredWritesIT {
@@ -28,7 +31,7 @@ final class GatheredWritesIT {
     private static final long APPEND_BYTES_MAX = 4 << 20;
     private static final String ID = "account/gathered";
     private static final Duration FROZEN = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ActorSystem system = ActorSystem.create("gathered", OneNode.pluginConfig());
 
@@ -38,12 +41,12 @@ final class GatheredWritesIT {
     }
 
     @Test
-    void twenty_megabytes_that_gathered_behind_a_frozen_node_are_stored_when_it_thaws() throws InterruptedException {
+    void twenty_megabytes_queued_behind_a_frozen_node_are_stored_when_it_resumes() throws InterruptedException {
         var probe = new TestKit(system);
         var store = EventStoreExtension.of(system).store();
         var actor = system.actorOf(Props.create(Pipelining.class, () -> new Pipelining(probe.getRef())));
         actor.tell(1, probe.getRef());
-        probe.expectMsg(PATIENCE, "stored 1");
+        probe.expectMsg(TIMEOUT, "stored 1");
         var commits = store.stats().commits();
         var node = OneNode.servers().nodes().get(0);
         node.freeze();
@@ -51,12 +54,12 @@ final class GatheredWritesIT {
             actor.tell(1, probe.getRef());
             actor.tell(EVENTS, probe.getRef());
             Thread.sleep(FROZEN.toMillis());
-            await().atMost(PATIENCE).until(() -> store.stats().queued() == 1);
+            await().atMost(TIMEOUT).until(() -> store.stats().queued() == 1);
         } finally {
             node.thaw();
         }
-        probe.expectMsg(PATIENCE, "stored 2");
-        probe.expectMsg(PATIENCE, "stored " + (EVENTS + 2));
+        probe.expectMsg(TIMEOUT, "stored 2");
+        probe.expectMsg(TIMEOUT, "stored " + (EVENTS + 2));
         assertThat(store.stats().commits() - commits)
                 .isBetween(1 + (long) EVENTS * EVENT_BYTES / APPEND_BYTES_MAX, (long) EVENTS / 100);
         var revisions = LongStream.rangeClosed(1, EVENTS + 2).boxed().toList();
@@ -65,7 +68,9 @@ final class GatheredWritesIT {
                 .containsExactlyElementsOf(revisions);
     }
 
-    /** Persists as many events as it is told, each on its own and without waiting, and tells when the last of them is stored. */
+    /**
+     * Persists the requested number of events, separately and without waiting, and replies when the last one is stored.
+     */
     private static final class Pipelining extends AbstractPersistentActor {
         private static final EventRecord EVENT = EventRecord.newBuilder()
                 .setPayload(ByteString.copyFrom(new byte[EVENT_BYTES]))

@@ -14,16 +14,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
-/** What is done by another node after a deletion has looked at a partition, and before it is carried out there. */
+/** Tests writes of another node after a deletion has read a partition and before it is applied. */
 final class LateDeletionsIT {
     private static final Runnable NOTHING = () -> {};
 
     private final String url = OneNode.emptyUrl(getClass());
     private final AtomicReference<Runnable> meanwhile = new AtomicReference<>(NOTHING);
 
-    /** A deletion of all events takes all keys of the partition with it. */
+    /** A deletion of all events also deletes all keys of the partition. */
     @Test
-    void the_key_of_an_event_that_comes_meanwhile_is_kept() {
+    void the_key_of_a_concurrently_appended_event_is_kept() {
         try (var store = late();
                 var other = OneNode.open(url)) {
             var rival = new StoreClient(other);
@@ -37,7 +37,7 @@ final class LateDeletionsIT {
     }
 
     @Test
-    void a_deletion_that_goes_further_meanwhile_is_not_taken_back() {
+    void a_concurrent_deletion_of_more_events_is_not_undone() {
         try (var store = late();
                 var other = OneNode.open(url)) {
             var rival = new StoreClient(other);
@@ -49,9 +49,9 @@ final class LateDeletionsIT {
         }
     }
 
-    /** The next partition says how far the history was deleted when it was begun. */
+    /** The next partition copies the deletion mark when it is created. */
     @Test
-    void a_partition_that_is_sealed_meanwhile_is_looked_at_again() {
+    void a_partition_that_is_sealed_meanwhile_is_read_again() {
         try (var store = late("cassandra.bucket-events-max = 2");
                 var other = OneNode.open(url, "cassandra.bucket-events-max = 2")) {
             var rival = new StoreClient(other);
@@ -64,7 +64,7 @@ final class LateDeletionsIT {
     }
 
     private void requireDone() {
-        assertThat(meanwhile).as("nothing came between").hasValue(NOTHING);
+        assertThat(meanwhile).as("no other write intervened").hasValue(NOTHING);
     }
 
     private EventStore late(String... changes) {
@@ -73,7 +73,7 @@ final class LateDeletionsIT {
     }
 
     private CqlSession session(CqlSession real) {
-        return BentSession.sending(
+        return InterceptedSession.sending(
                 real,
                 request -> request instanceof BatchStatement batch && isDeletion(batch)
                         ? CompletableFuture.runAsync(meanwhile.getAndSet(NOTHING))

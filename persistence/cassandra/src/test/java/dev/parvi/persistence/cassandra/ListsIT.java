@@ -101,7 +101,7 @@ final class ListsIT {
         return CassandraStore.open(
                 OneNode.settings(url),
                 CassandraSettings.from(OneNode.config(url)),
-                real -> BentSession.sending(
+                real -> InterceptedSession.sending(
                         real,
                         request -> !held.isEmpty() && contains(request, prefix)
                                 ? until.thenCompose(end -> real.executeAsync(request))

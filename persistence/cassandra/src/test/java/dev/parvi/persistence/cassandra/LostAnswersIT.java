@@ -31,9 +31,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Requests whose answers are lost: carried out, not carried out, or carried out later, when nobody waits for them any more. */
+/**
+ * Tests requests whose responses are lost. They are executed, not executed, or executed after the caller has stopped
+ * waiting.
+ */
 final class LostAnswersIT {
-    private static final String PATIENT = "cassandra.resolve-timeout = 5m";
+    private static final String LONG_RESOLVE_TIMEOUT = "cassandra.resolve-timeout = 5m";
     private static final Duration PROMPT = Duration.ofSeconds(60);
 
     private String url = OneNode.emptyUrl(getClass());
@@ -41,7 +44,7 @@ final class LostAnswersIT {
     @Test
     void a_start_repeats_requests_without_an_answer() {
         url = OneNode.freshUrl();
-        var faults = new Faults(Fate.CARRIED_OUT);
+        var faults = new Faults(Fate.EXECUTED);
         faults.losesStarts = true;
         try (var store = faults.open(url)) {
             assertThat(faults.startsLost).as("conditional changes").hasSizeGreaterThan(CassandraSchema.VERSION);
@@ -50,8 +53,8 @@ final class LostAnswersIT {
     }
 
     @Test
-    void an_append_that_was_carried_out_is_a_success_though_its_answer_was_lost() {
-        var faults = new Faults(Fate.CARRIED_OUT);
+    void an_executed_append_succeeds_although_its_response_was_lost() {
+        var faults = new Faults(Fate.EXECUTED);
         try (var store = faults.open(url)) {
             assertThat(get(store.append(appendOf("a", 0, "w", "one")))).isEqualTo(new Appended(1));
             assertThat(new StoreClient(store).records("a")).containsExactly("one");
@@ -68,7 +71,7 @@ final class LostAnswersIT {
     }
 
     @Test
-    void a_rival_that_comes_between_fences_the_lost_append() {
+    void an_intervening_writer_fences_the_lost_append() {
         var faults = new Faults(Fate.LOST);
         try (var store = faults.open(url);
                 var other = OneNode.open(url)) {
@@ -79,9 +82,9 @@ final class LostAnswersIT {
     }
 
     @Test
-    void a_request_that_is_carried_out_late_is_not_carried_out_twice() {
+    void a_request_that_is_executed_late_is_not_executed_twice() {
         var random = new Random(7);
-        var faults = new Faults(Fate.CARRIED_OUT);
+        var faults = new Faults(Fate.EXECUTED);
         try (var store = faults.open(url)) {
             for (var revision = 0; revision < 60; revision++) {
                 faults.next = Fate.values()[random.nextInt(Fate.values().length)];
@@ -97,7 +100,7 @@ final class LostAnswersIT {
 
     @Test
     void an_append_succeeds_if_the_answer_to_the_seal_before_it_is_lost() {
-        var faults = new Faults(Fate.CARRIED_OUT);
+        var faults = new Faults(Fate.EXECUTED);
         try (var store = faults.open(url, "cassandra.bucket-events-max = 2")) {
             get(store.append(appendOf("a", 0, "w", "one", "two")));
             faults.sealsLost = 1;
@@ -108,7 +111,7 @@ final class LostAnswersIT {
     }
 
     @Test
-    void an_append_that_was_sent_and_never_answered_is_unknown_and_said_to_be() {
+    void an_append_that_was_sent_and_never_answered_is_reported_as_unknown() {
         var faults = new Faults(Fate.LOST);
         try (var store = faults.open(url, "cassandra.request-timeout = 5s", "cassandra.resolve-timeout = 6s")) {
             faults.whenLost = () -> faults.isSilent = true;
@@ -118,12 +121,12 @@ final class LostAnswersIT {
         }
     }
 
-    /** It is an answer: to ask until the time is up would only hide it. */
+    /** Damage is a definite result: retries until the timeout would only hide it. */
     @Test
-    void a_damaged_event_that_is_met_while_an_outcome_is_looked_for_is_said_to_be_damaged() {
-        var faults = new Faults(Fate.CARRIED_OUT);
-        try (var store = faults.open(url, PATIENT)) {
-            faults.whenCarriedOut = () -> OneNode.execute("UPDATE " + keyspace() + ".event SET checksum = 0"
+    void a_damaged_event_is_reported_while_an_outcome_is_resolved() {
+        var faults = new Faults(Fate.EXECUTED);
+        try (var store = faults.open(url, LONG_RESOLVE_TIMEOUT)) {
+            faults.whenExecuted = () -> OneNode.execute("UPDATE " + keyspace() + ".event SET checksum = 0"
                     + " WHERE entity = 'a' AND bucket = 0 AND kind = 0 AND number = 1 AND revision = 0 IF EXISTS");
             assertThat(failureWithin(PROMPT, store.append(appendOf("a", 0, "w", "one"))))
                     .isInstanceOf(DamagedRecord.class)
@@ -132,10 +135,10 @@ final class LostAnswersIT {
     }
 
     @Test
-    void a_request_that_the_ring_refuses_while_an_outcome_is_looked_for_is_not_repeated() {
+    void a_request_that_the_cluster_refuses_while_an_outcome_is_resolved_is_not_repeated() {
         url = OneNode.freshUrl();
         var faults = new Faults(Fate.LOST);
-        try (var store = faults.open(url, PATIENT)) {
+        try (var store = faults.open(url, LONG_RESOLVE_TIMEOUT)) {
             faults.whenLost = () -> OneNode.execute("DROP TABLE " + keyspace() + ".event");
             assertThat(failureWithin(PROMPT, store.append(appendOf("a", 0, "w", "one"))))
                     .isInstanceOf(OutcomeUnknown.class)
@@ -153,10 +156,10 @@ final class LostAnswersIT {
         }
     }
 
-    /** As a proxy or a later protocol may send it: the driver takes it for a success. */
+    /** A proxy or a later protocol may send such a response, and the driver treats it as a success. */
     @Test
-    void an_answer_that_does_not_say_whether_the_condition_held_is_none() {
-        var faults = new Faults(Fate.SAYS_NOTHING);
+    void a_response_without_the_result_of_the_condition_counts_as_lost() {
+        var faults = new Faults(Fate.EMPTY_RESPONSE);
         try (var store = faults.open(url)) {
             assertThat(get(store.append(appendOf("a", 0, "w", "one")))).isEqualTo(new Appended(1));
             assertThat(new StoreClient(store).records("a")).containsExactly("one");
@@ -164,8 +167,8 @@ final class LostAnswersIT {
     }
 
     @Test
-    void an_event_that_has_not_reached_a_quorum_is_looked_for_where_it_was_agreed_on() {
-        var faults = new Faults(Fate.CARRIED_OUT);
+    void an_event_that_has_not_reached_a_quorum_is_read_at_serial_consistency() {
+        var faults = new Faults(Fate.EXECUTED);
         try (var store = faults.open(url)) {
             var client = new StoreClient(store);
             client.append("a", 0, "w", "one", "two", "three");
@@ -185,18 +188,18 @@ final class LostAnswersIT {
     }
 
     private enum Fate {
-        SAYS_NOTHING,
-        CARRIED_OUT,
+        EMPTY_RESPONSE,
+        EXECUTED,
         LOST,
         LATE
     }
 
-    /** Takes away the answer of every first attempt of an append. */
+    /** Drops the response to the first attempt of each append. */
     private static final class Faults {
         volatile Fate next;
         volatile boolean isSilent;
         volatile Runnable whenLost = () -> {};
-        volatile Runnable whenCarriedOut = () -> {};
+        volatile Runnable whenExecuted = () -> {};
         volatile long quorumSeesUpTo = Long.MAX_VALUE;
         volatile int shortened;
         volatile int sealsLost;
@@ -214,13 +217,13 @@ final class LostAnswersIT {
         }
 
         private CqlSession session(CqlSession real) {
-            var losing = BentSession.calling(real, "execute", request -> {
+            var losing = InterceptedSession.calling(real, "execute", request -> {
                 var change = (Statement<?>) request;
                 if (!losesAnswer(change)) return real.execute(change);
                 if (startsLost.size() % 2 == 0) real.execute(change);
                 throw new DriverTimeoutException("no answer");
             });
-            return BentSession.sending(losing, request -> execute(request, real::executeAsync));
+            return InterceptedSession.sending(losing, request -> execute(request, real::executeAsync));
         }
 
         /** The first attempt of each conditional change. */
@@ -233,28 +236,28 @@ final class LostAnswersIT {
 
         private synchronized CompletionStage<AsyncResultSet> execute(
                 Statement<?> statement, Function<Statement<?>, CompletionStage<AsyncResultSet>> real) {
-            var silence = CompletableFuture.<AsyncResultSet>failedFuture(new DriverTimeoutException("no answer"));
-            if (isSilent) return silence;
+            var noResponse = CompletableFuture.<AsyncResultSet>failedFuture(new DriverTimeoutException("no answer"));
+            if (isSilent) return noResponse;
             if (statement instanceof BoundStatement read && readsEventsAtQuorum(read)) return real.apply(behind(read));
             if (sealsLost > 0 && statement instanceof BoundStatement seal && seals(seal)) {
                 sealsLost--;
-                return silence;
+                return noResponse;
             }
             var isPlain = statement instanceof BoundStatement add && addsPlainly(add);
             if (!isPlain && !(statement instanceof BatchStatement)) return real.apply(statement);
             isSecond = !isSecond;
-            if (!isSecond || isPlain && next == Fate.SAYS_NOTHING) return real.apply(statement);
+            if (!isSecond || isPlain && next == Fate.EMPTY_RESPONSE) return real.apply(statement);
             return switch (next) {
-                case CARRIED_OUT ->
-                    real.apply(statement).thenRunAsync(whenCarriedOut).thenCompose(lost -> silence);
+                case EXECUTED ->
+                    real.apply(statement).thenRunAsync(whenExecuted).thenCompose(lost -> noResponse);
                 case LATE -> {
                     CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS).execute(() -> {
                         var unused = real.apply(statement);
                     });
-                    yield silence;
+                    yield noResponse;
                 }
-                case LOST -> CompletableFuture.runAsync(whenLost).thenCompose(done -> silence);
-                case SAYS_NOTHING ->
+                case LOST -> CompletableFuture.runAsync(whenLost).thenCompose(done -> noResponse);
+                case EMPTY_RESPONSE ->
                     real.apply(SimpleStatement.newInstance("SELECT release_version FROM system.local"));
             };
         }
@@ -272,7 +275,7 @@ final class LostAnswersIT {
                     && ConsistencyLevel.LOCAL_QUORUM.equals(statement.getConsistencyLevel());
         }
 
-        /** The same read of replicas that have not got the newest events yet. */
+        /** Simulates the same read from replicas that do not have the newest events yet. */
         private BoundStatement behind(BoundStatement read) {
             if (read.getLong(3) <= quorumSeesUpTo) return read;
             shortened++;

@@ -26,9 +26,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** A real Cassandra of one node, started once for all tests of a JVM, with a keyspace for each that asks. */
+/** A real single-node Cassandra, started once for all tests of a JVM, with a keyspace for each test that needs one. */
 final class OneNode {
-    /** How much faster {@link #FAST} clocks run. Faster still, and a busy machine does not announce an append in time. */
+    /**
+     * How much faster {@link #FAST} clocks run. With a higher factor, a busy machine does not announce an append in
+     * time.
+     */
     static final int SPEED = 5;
     /** Shorten the epochs of the change feed. All stores of a keyspace must use them, or none. */
     static final Clocks FAST = new Clocks(() -> SPEED * System.nanoTime(), () -> SPEED * System.currentTimeMillis());
@@ -45,14 +48,17 @@ final class OneNode {
         return Started.SERVERS;
     }
 
-    /** The URL of a keyspace that nobody has used. */
+    /** Returns the URL of a new keyspace. */
     static String freshUrl() {
         var address = servers().nodes().get(0).address();
         return "cassandra://" + address.getHostString() + ":" + address.getPort() + "/test"
                 + KEYSPACES.incrementAndGet();
     }
 
-    /** The URL of a keyspace without events, the same at every call by the same test: to make tables takes seconds. */
+    /**
+     * Returns the URL of a keyspace without events. A test always gets the same one, because creating tables takes
+     * seconds.
+     */
     static String emptyUrl(Class<?> test) {
         var used = URLS.get(test);
         if (used != null) empty(used.substring(used.lastIndexOf('/') + 1));
@@ -70,7 +76,7 @@ final class OneNode {
             if (hasRows(keyspace + "." + table)) execute("TRUNCATE " + keyspace + "." + table);
     }
 
-    /** Most tests use few of the tables, and to truncate one takes much longer than to look at it. */
+    /** Most tests use few of the tables, and truncating one takes much longer than checking whether it is empty. */
     private static boolean hasRows(String table) {
         try {
             return execute("SELECT * FROM " + table + " LIMIT 1").one() != null;
@@ -79,7 +85,7 @@ final class OneNode {
         }
     }
 
-    /** Lets so many epochs of the change feed pass at once; what was announced before the last few is forgotten. */
+    /** Advances the change feed by this number of epochs at once. Only the last few epochs are kept. */
     static void moveEpoch(String keyspace, long epochs, long kept) {
         var next = epoch(keyspace) + epochs;
         execute("UPDATE " + keyspace + ".feed_epoch SET current = " + next + ", first = " + Math.max(1, next - kept)
@@ -92,18 +98,21 @@ final class OneNode {
         return Objects.requireNonNull(row).getLong("current");
     }
 
-    /** Opens a store on this keyspace, and makes its tables if need be. Changes are lines below {@code parvi.persistence}. */
+    /**
+     * Opens a store on this keyspace, and creates its tables if necessary. Changes are lines below
+     * {@code parvi.persistence}.
+     */
     static EventStore open(String url, String... changes) {
         return EventStore.open(config(url, changes));
     }
 
-    /** The same by {@link #FAST} clocks. */
+    /** Opens a store with {@link #FAST} clocks. */
     static EventStore openFast(String url, String... changes) {
         return CassandraStore.open(
                 settings(url), CassandraSettings.from(config(url, changes)), session -> session, FAST);
     }
 
-    /** More patient than production, because many tests share the server. */
+    /** The timeouts are longer than in production, because many tests share the server. */
     static Config config(String url, String... changes) {
         var usual = Stream.of(
                 "store = \"" + url + "\"",
@@ -114,7 +123,10 @@ final class OneNode {
         return StoreSettings.config(all.toArray(String[]::new));
     }
 
-    /** For Pekko's plugins, on a keyspace of their own that has its tables: their first request would not wait for them. */
+    /**
+     * Configures Pekko's plugins with a separate keyspace whose tables exist, because their first request would not
+     * wait for a migration.
+     */
     static Config pluginConfig() {
         var url = urlWithTables();
         return config(url).withOnlyPath("parvi.persistence").withFallback(TckConfig.on(url));
@@ -124,7 +136,7 @@ final class OneNode {
         return PersistenceSettings.from(config(url));
     }
 
-    /** Looks at the tables, or changes what no store would. */
+    /** Executes a statement directly, to inspect the tables or to make changes that no store would. */
     static ResultSet execute(String statement) {
         return execute(SimpleStatement.newInstance(statement));
     }
@@ -133,13 +145,13 @@ final class OneNode {
         return Administrator.SESSION.execute(statement);
     }
 
-    /** A table takes its time while others are made. */
+    /** Creating a table is slow while others are being created. */
     private static CqlSession session() {
-        var patient = DriverConfigLoader.programmaticBuilder()
+        var longTimeouts = DriverConfigLoader.programmaticBuilder()
                 .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(20))
                 .build();
         return CqlSession.builder()
-                .withConfigLoader(patient)
+                .withConfigLoader(longTimeouts)
                 .addContactPoint(servers().nodes().get(0).address())
                 .withLocalDatacenter("datacenter1")
                 .build();
@@ -150,7 +162,7 @@ final class OneNode {
     }
 
     private static final class Started {
-        /** Nobody starts this server again, so nothing needs to reach the disk. */
+        /** This server is never restarted, so nothing needs to reach the disk. */
         private static final CassandraOptions OPTIONS = CassandraOptions.standard()
                 .with("auto_snapshot", "false")
                 .with("tombstone_warn_threshold", String.valueOf(ROWS_SKIPPED_MAX / 2))

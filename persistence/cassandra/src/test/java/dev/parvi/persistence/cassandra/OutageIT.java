@@ -26,8 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A ring that freezes or dies under writers: what was acknowledged is there once, and service is back soon. */
-@Order(1) // It takes longest; begun last, it would end alone.
+/**
+ * Tests a cluster that freezes or dies under load: acknowledged events exist exactly once, and service resumes soon.
+ */
+@Order(1) // The slowest class starts first, so that it does not run alone at the end.
 final class OutageIT {
     private static final int WRITERS = 16;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
@@ -36,9 +38,12 @@ final class OutageIT {
     @TempDir
     Path folder = Path.of("");
 
-    /** With the log synced before it answers: else a single server that is killed loses what it acknowledged in the last tenth of a second. */
+    /**
+     * The server syncs its log before it responds. Otherwise, a single server that is killed loses what it acknowledged
+     * in the last tenth of a second.
+     */
     @Test
-    void a_ring_of_one_that_freezes_and_dies_loses_nothing() throws InterruptedException {
+    void a_single_node_that_freezes_and_dies_loses_nothing() throws InterruptedException {
         var synced = CassandraOptions.standard().withCommitLogSync(CommitLogSync.BATCH);
         try (var servers = CassandraServers.start(1, folder, synced, progress -> {})) {
             var node = servers.nodes().get(0);
@@ -97,20 +102,20 @@ final class OutageIT {
         }
     }
 
-    /** The control: an acknowledged event that is gone fails the comparison. */
+    /** Negative control: a missing acknowledged event fails the comparison. */
     private static void requireLossIsNoticed(EventStore store, Writer writer) {
         StoreClient.get(store.deleteTo(writer.entity, 1));
         assertThatThrownBy(writer::verify).isInstanceOf(AssertionError.class);
     }
 
-    /** How many copies of each event the ring was told to keep. */
+    /** Returns the replication factor of the keyspace. */
     private static String replication(CassandraServers servers) {
-        var patient = DriverConfigLoader.programmaticBuilder()
+        var longTimeouts = DriverConfigLoader.programmaticBuilder()
                 .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(20))
                 .withDuration(DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, Duration.ofSeconds(20))
                 .build();
         try (var session = CqlSession.builder()
-                .withConfigLoader(patient)
+                .withConfigLoader(longTimeouts)
                 .addContactPoint(servers.contactPoint())
                 .withLocalDatacenter(servers.datacenter())
                 .build()) {
@@ -132,14 +137,14 @@ final class OutageIT {
         });
     }
 
-    /** What is refused so soon was not sent: else it would have waited for its time-out. */
+    /** An append that is refused so quickly was not sent: otherwise it would have waited for its timeout. */
     private static boolean refusesAtOnce(EventStore store) {
         var began = System.nanoTime();
         var failure = StoreClient.failureOf(store.append(appendOf("probe", 1_000_000, "w", "never")));
         return failure instanceof NotServing && System.nanoTime() - began < REQUEST_TIMEOUT.toNanos() / 2;
     }
 
-    /** Appends one event after the other, and after a failure reads the head, as an entity does that is rebuilt. */
+    /** Appends one event after the other, and reads the head after a failure, like a recovering entity. */
     private static final class Writer extends Thread {
         private final StoreClient client;
         private final String entity;
@@ -176,7 +181,7 @@ final class OutageIT {
         private void write() {
             var head = client.head(entity);
             assertThat(head).as("acknowledged events of " + entity).isGreaterThanOrEqualTo(acknowledged.get());
-            // What an unknown outcome left behind is part of the history now.
+            // Events that were stored despite an unknown outcome are part of the history now.
             while (expected.size() < head) {
                 expected.add(client.replay(entity, expected.size() + 1, expected.size() + 1, 1)
                         .get(0)

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreClient;
-import dev.parvi.persistence.cassandra.Newcomers.Arrival;
+import dev.parvi.persistence.cassandra.FirstAppends.Arrival;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * A ring of three of which one node freezes, then all, under a steady load, with the settings of production: of one nobody is told,
- * while all are silent callers are refused in time and nothing piles up, and nothing is lost.
+ * Freezes one of three nodes, then all, under a steady load and with production settings. One frozen node causes no
+ * failures. While all are frozen, callers are refused in time and no requests pile up. Nothing is lost.
  */
 @Tag("long")
 @Isolated("it measures latency, heap and threads")
@@ -33,25 +33,31 @@ final class PartialStallIT {
     private static final int ENTITIES_OF_EACH = 7;
     private static final Duration ONE_FROZEN = Duration.ofSeconds(20);
     private static final Duration ASK_ANOTHER_AFTER = Duration.ofMillis(500);
-    /** So often Cassandra measures how long it waits for a replica; until then it is half a time-out. */
+    /**
+     * The interval at which Cassandra recomputes how long it waits for a replica. Until then, it waits for half a
+     * timeout.
+     */
     private static final Duration MEASURED = Duration.ofSeconds(6);
 
     private static final String[] PRODUCTION = {"cassandra.request-timeout = 3s", "cassandra.resolve-timeout = 8s"};
     /** Ten requests are sent at once, and time out after three seconds; the rest is for a busy machine. */
     private static final Duration BREAKER_OPEN = Duration.ofSeconds(15);
 
-    private static final int REFUSED_MIN = 2 * Newcomers.BURST;
-    /** The breaker lets one through every half a second. */
+    private static final int REFUSED_MIN = 2 * FirstAppends.BURST;
+    /** The circuit breaker permits one request every half second. */
     private static final int TRIES_MAX = 6;
 
-    /** What is refused within this was not sent, however busy the machine is: else it would have waited for its time-out. */
+    /**
+     * A request that is refused within this time was not sent, however busy the machine is: otherwise it would have
+     * waited for its timeout.
+     */
     private static final Duration NOT_SENT = Duration.ofSeconds(1);
 
-    /** How long a request may wait before it times out, with what the driver's clock and a busy machine add. */
-    private static final Duration PATIENCE_MAX = Duration.ofSeconds(4);
+    /** The maximum time until a request times out, including delays of the driver's timer and of a busy machine. */
+    private static final Duration LATENCY_MAX = Duration.ofSeconds(4);
 
     private static final Duration ROUND = Duration.ofSeconds(1);
-    /** When a round of full service must have begun. */
+    /** The time within which a round without failures must begin. */
     private static final Duration SERVICE_BACK = Duration.ofSeconds(10);
 
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -62,47 +68,47 @@ final class PartialStallIT {
     Path folder = Path.of("");
 
     @Test
-    void one_frozen_node_fails_no_append_and_a_frozen_ring_is_refused_in_time() throws InterruptedException {
+    void one_frozen_node_fails_no_append_and_a_frozen_cluster_causes_timely_refusals() throws InterruptedException {
         try (var servers = CassandraServers.start(3, folder, progress -> {})) {
             var contact = servers.contactPoint();
             var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/stall";
             try (var store = OneNode.open(url, PRODUCTION)) {
                 var load = new SteadyLoad(store, CLIENTS, ENTITIES_OF_EACH);
-                var newcomers = new Newcomers(store);
+                var firstAppends = new FirstAppends(store);
                 load.start();
-                newcomers.start();
+                firstAppends.start();
                 Thread.sleep(MEASURED.toMillis());
                 await(SOON, () -> load.acknowledged() > 3L * CLIENTS * ENTITIES_OF_EACH);
                 assertThat(load.takeFailures()).isEmpty();
 
-                var one = freezeOne(servers, load, newcomers);
-                var all = freezeAll(servers, store, load, newcomers);
+                var one = freezeOne(servers, load, firstAppends);
+                var all = freezeAll(servers, store, load, firstAppends);
                 load.end();
-                newcomers.end();
+                firstAppends.end();
                 assertThat(load.takeFailures()).as("after the thaw").isEmpty();
                 load.verify();
-                newcomers.verify();
+                firstAppends.verify();
                 System.out.println("partial stall: " + one + "; " + all + "; " + load.acknowledged() + " appends and "
-                        + newcomers.all().size() + " newcomers compared");
+                        + firstAppends.all().size() + " first appends compared");
             }
         }
     }
 
-    private static String freezeOne(CassandraServers servers, SteadyLoad load, Newcomers newcomers)
+    private static String freezeOne(CassandraServers servers, SteadyLoad load, FirstAppends firstAppends)
             throws InterruptedException {
-        // The node of the control connection, which is the worst one to miss.
+        // The node of the control connection, whose loss is the worst case.
         var node = servers.nodes().get(0);
         var began = System.nanoTime();
         var before = load.acknowledgedOfEach();
         node.freeze();
-        newcomers.arriveTogether();
+        firstAppends.arriveTogether();
         try {
             Thread.sleep(ONE_FROZEN.toMillis());
         } finally {
             node.thaw();
         }
         var after = load.acknowledgedOfEach();
-        var came = newcomers.between(began, System.nanoTime());
+        var came = firstAppends.between(began, System.nanoTime());
         await(SOON, () -> came.stream().allMatch(Arrival::isAnswered));
         assertThat(load.takeFailures()).as("appends to known entities").isEmpty();
         assertThat(came.stream().filter(arrival -> arrival.failure().isPresent()))
@@ -110,18 +116,18 @@ final class PartialStallIT {
                 .isEmpty();
         for (var n = 0; n < CLIENTS; n++) assertThat(after.get(n)).isGreaterThan(before.get(n));
         var hedged = came.stream()
-                .filter(arrival -> arrival.patience().compareTo(ASK_ANOTHER_AFTER) > 0)
+                .filter(arrival -> arrival.latency().compareTo(ASK_ANOTHER_AFTER) > 0)
                 .count();
-        assertThat(hedged).as("newcomers whom the frozen node was asked for").isPositive();
+        assertThat(hedged).as("first appends sent to the frozen node").isPositive();
         return "one frozen for " + ONE_FROZEN.toSeconds() + " s: " + (sum(after) - sum(before)) + " appends, "
-                + came.size() + " newcomers, none failed, " + hedged
-                + " of those by way of the frozen node, the slowest took "
+                + came.size() + " first appends, none failed, " + hedged
+                + " of those through the frozen node, the slowest took "
                 + slowest(came).toMillis() + " ms";
     }
 
-    private static String freezeAll(CassandraServers servers, EventStore store, SteadyLoad load, Newcomers newcomers)
+    private static String freezeAll(CassandraServers servers, EventStore store, SteadyLoad load, FirstAppends firstAppends)
             throws InterruptedException {
-        // Whatever is started once by the first use of something has been started.
+        // All lazily started threads are running by now.
         for (var n = 0; n < CLIENTS; n++) new StoreClient(store).records("load/" + n + "-0");
         CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(() -> {});
@@ -133,30 +139,33 @@ final class PartialStallIT {
         String refused;
         long growth;
         try {
-            refused = awaitRefusals(store, newcomers, frozen);
+            refused = awaitRefusals(store, firstAppends, frozen);
             growth = heapInUse() - heap;
         } finally {
             servers.nodes().forEach(CassandraServers.Node::thaw);
         }
         var thawed = System.nanoTime();
         assertThat(growth).isLessThan(HEAP_GROWTH_MAX);
-        var back = awaitFullService(load, newcomers, thawed);
+        var back = awaitFullService(load, firstAppends, thawed);
         assertThat(THREADS.getPeakThreadCount()).as("threads").isLessThanOrEqualTo(threads + 4);
         return "all frozen for " + Duration.ofNanos(thawed - frozen).toMillis() + " ms: " + refused + ", heap grown by "
                 + growth / 1024 + " KiB, threads " + threads + " and at most " + THREADS.getPeakThreadCount()
                 + ", full service " + back.toMillis() + " ms after the thaw";
     }
 
-    /** Newcomers are soon refused without being sent, all but a few, and nothing piles up; returns a line about it. */
-    private static String awaitRefusals(EventStore store, Newcomers newcomers, long frozen) {
-        await(BREAKER_OPEN, () -> newcomers.since(frozen).stream().anyMatch(PartialStallIT::isRefusedUnsent));
+    /**
+     * Verifies that almost all first appends are soon refused without being sent, and that nothing piles up. Returns a
+     * summary.
+     */
+    private static String awaitRefusals(EventStore store, FirstAppends firstAppends, long frozen) {
+        await(BREAKER_OPEN, () -> firstAppends.since(frozen).stream().anyMatch(PartialStallIT::isRefusedUnsent));
         var open = System.nanoTime();
-        await(SOON, () -> newcomers.since(open).size() >= REFUSED_MIN);
-        var late = newcomers.since(open);
+        await(SOON, () -> firstAppends.since(open).size() >= REFUSED_MIN);
+        var late = firstAppends.since(open);
         var sent = late.stream().filter(arrival -> !isRefusedUnsent(arrival)).toList();
-        assertThat(sent.size()).as("let through to try: " + sent).isLessThanOrEqualTo(TRIES_MAX);
+        assertThat(sent.size()).as("trial requests: " + sent).isLessThanOrEqualTo(TRIES_MAX);
         await(SOON, () -> {
-            var unanswered = newcomers.between(System.nanoTime() - PATIENCE_MAX.toNanos(), open);
+            var unanswered = firstAppends.between(System.nanoTime() - LATENCY_MAX.toNanos(), open);
             return store.stats().queued() <= CLIENTS + TRIES_MAX + unanswered.size();
         });
         return "refused after " + Duration.ofNanos(open - frozen).toMillis() + " ms, then "
@@ -167,18 +176,18 @@ final class PartialStallIT {
     private static boolean isRefusedUnsent(Arrival arrival) {
         return arrival.isAnswered()
                 && arrival.failure().filter(NotServing.class::isInstance).isPresent()
-                && arrival.patience().compareTo(NOT_SENT) < 0;
+                && arrival.latency().compareTo(NOT_SENT) < 0;
     }
 
-    /** Every client gets on, and of a round's newcomers none fails. */
-    private static Duration awaitFullService(SteadyLoad load, Newcomers newcomers, long thawed)
+    /** Waits until every client makes progress and no first append of a round fails. */
+    private static Duration awaitFullService(SteadyLoad load, FirstAppends firstAppends, long thawed)
             throws InterruptedException {
         while (System.nanoTime() - thawed < SERVICE_BACK.toNanos()) {
             load.takeFailures();
             var before = load.acknowledgedOfEach();
             var from = System.nanoTime();
             Thread.sleep(ROUND.toMillis());
-            var came = newcomers.between(from, System.nanoTime());
+            var came = firstAppends.between(from, System.nanoTime());
             await(SOON, () -> came.stream().allMatch(Arrival::isAnswered));
             var after = load.acknowledgedOfEach();
             if (load.takeFailures().isEmpty()
@@ -188,13 +197,13 @@ final class PartialStallIT {
         throw new AssertionError("no full service within " + SERVICE_BACK + ": " + load.takeFailures());
     }
 
-    /** Looks in this thread, because threads are counted. */
+    /** Polls on this thread, because the test counts threads. */
     private static void await(Duration atMost, Callable<Boolean> condition) {
         Awaitility.await().pollInSameThread().atMost(atMost).until(condition);
     }
 
     private static Duration slowest(List<Arrival> arrivals) {
-        return arrivals.stream().map(Arrival::patience).max(Duration::compareTo).orElseThrow();
+        return arrivals.stream().map(Arrival::latency).max(Duration::compareTo).orElseThrow();
     }
 
     private static long sum(List<Long> each) {

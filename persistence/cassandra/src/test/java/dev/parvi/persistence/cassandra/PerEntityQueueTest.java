@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 final class PerEntityQueueTest {
     private final List<List<String>> started = new ArrayList<>();
     private final List<CompletableFuture<Void>> running = new ArrayList<>();
-    private final List<Runnable> seats = new ArrayList<>();
+    private final List<Runnable> slots = new ArrayList<>();
 
     @Test
-    void one_group_of_an_entity_runs_at_a_time_and_what_waits_goes_together() {
+    void one_group_of_an_entity_runs_at_a_time_and_waiting_writes_form_the_next() {
         var lanes = lanes(10, 100);
         lanes.add("a", "a1");
         lanes.add("a", "a2");
@@ -24,7 +24,7 @@ final class PerEntityQueueTest {
     }
 
     @Test
-    void what_may_not_join_waits_for_its_turn() {
+    void a_write_that_may_not_join_a_group_waits_for_the_next() {
         var lanes = lanes(10, 2);
         for (var n = 1; n <= 5; n++) lanes.add("a", "a" + n);
         running.get(0).complete(null);
@@ -33,16 +33,16 @@ final class PerEntityQueueTest {
     }
 
     @Test
-    void entities_run_beside_each_other_up_to_the_limit() {
+    void entities_run_concurrently_up_to_the_limit() {
         var lanes = lanes(2, 100);
         for (var entity : List.of("a", "b", "c", "d")) lanes.add(entity, entity + "1");
         assertThat(started).containsExactly(List.of("a1"), List.of("b1"));
-        running.get(1).completeExceptionally(new IllegalStateException("failed, and over all the same"));
+        running.get(1).completeExceptionally(new IllegalStateException("a failed group also completes"));
         assertThat(started).containsExactly(List.of("a1"), List.of("b1"), List.of("c1"));
     }
 
     @Test
-    void an_entity_with_much_to_do_does_not_keep_others_waiting() {
+    void a_busy_entity_does_not_starve_others() {
         var lanes = lanes(1, 1);
         lanes.add("a", "a1");
         lanes.add("a", "a2");
@@ -53,14 +53,14 @@ final class PerEntityQueueTest {
     }
 
     @Test
-    void a_group_that_only_waits_leaves_its_seat_to_others_and_keeps_its_entity() {
+    void a_group_that_only_waits_releases_its_slot_and_keeps_its_entity() {
         var lanes = lanes(1, 1);
         lanes.add("a", "a1");
         lanes.add("a", "a2");
         lanes.add("b", "b1");
         lanes.add("c", "c1");
-        seats.get(0).run();
-        seats.get(0).run();
+        slots.get(0).run();
+        slots.get(0).run();
         assertThat(started).containsExactly(List.of("a1"), List.of("b1"));
         running.get(0).complete(null);
         assertThat(started).containsExactly(List.of("a1"), List.of("b1"));
@@ -69,10 +69,10 @@ final class PerEntityQueueTest {
     }
 
     @Test
-    void a_hundred_thousand_that_end_at_once_do_not_overflow_the_stack() {
+    void a_hundred_thousand_groups_that_complete_at_once_do_not_overflow_the_stack() {
         var gate = new CompletableFuture<Void>();
         var count = new int[1];
-        var lanes = new PerEntityQueue<String>(1, (group, next) -> false, (group, seat) -> {
+        var lanes = new PerEntityQueue<String>(1, (group, next) -> false, (group, slot) -> {
             count[0]++;
             return group.get(0).equals("first") ? gate : CompletableFuture.completedFuture(null);
         });
@@ -83,8 +83,8 @@ final class PerEntityQueueTest {
     }
 
     private PerEntityQueue<String> lanes(int runningMax, int groupMax) {
-        return new PerEntityQueue<>(runningMax, (group, next) -> group.size() < groupMax, (group, seat) -> {
-            seats.add(seat);
+        return new PerEntityQueue<>(runningMax, (group, next) -> group.size() < groupMax, (group, slot) -> {
+            slots.add(slot);
             started.add(List.copyOf(group));
             var end = new CompletableFuture<Void>();
             running.add(end);

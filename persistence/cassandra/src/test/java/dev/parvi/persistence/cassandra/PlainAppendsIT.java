@@ -27,20 +27,20 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What an owner adds without asking, and what others make of it. */
+/** Tests the plain appends of an owner, and how other stores handle them. */
 final class PlainAppendsIT {
-    /** More than one fence tells of. */
+    /** More entities than one fence can list. */
     private static final int MANY = 600;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Executor THREADS = Executors.newCachedThreadPool();
-    private static final String LOOK_FOR_LAST = "key, plain, WRITETIME(record)";
+    private static final String READ_LAST_APPEND = "key, plain, WRITETIME(record)";
     private static final String READ_OF_FEED = "WRITETIME(record) AS time, head, turn";
     private static final long TIME_OF_THIRD = (1L << 20) + 3;
 
     private final String url = OneNode.emptyUrl(getClass());
-    /** Once each: what a feed has walked over it may tell again. */
-    private final Set<String> told = new LinkedHashSet<>();
+    /** Without duplicates: a feed may deliver the events of its initial walk again. */
+    private final Set<String> delivered = new LinkedHashSet<>();
 
     private String cursor = "";
 
@@ -57,7 +57,7 @@ final class PlainAppendsIT {
         }
     }
 
-    /** And nothing is written in between: to serve an entity is enough. */
+    /** Nothing is written in between: serving an entity is enough to take it over. */
     @Test
     void an_owner_whose_entity_is_served_elsewhere_is_not_answered_before_it_has_taken_it_back() {
         try (var old = OneNode.open(url);
@@ -71,7 +71,7 @@ final class PlainAppendsIT {
     }
 
     @Test
-    void an_owner_that_missed_some_of_many_fences_holds_nothing_any_more() {
+    void an_owner_that_missed_some_of_many_fences_gives_up_all_its_entities() {
         try (var old = OneNode.open(url);
                 var next = OneNode.open(url)) {
             all(id -> old.append(StoreClient.appendOf(id, 0, "old", "one")));
@@ -82,16 +82,16 @@ final class PlainAppendsIT {
         }
     }
 
-    /** A replica has heard where the history ends, and of no event there: so much may be left of a write whose sender died. */
+    /** A replica has the new head but not its event. A write whose sender died can leave this state. */
     @Test
-    void what_no_quorum_has_is_given_up_and_does_not_come_back() {
+    void an_append_without_a_quorum_is_discarded_and_does_not_return() {
         try (var old = OneNode.open(url);
                 var next = OneNode.open(url)) {
             new StoreClient(old).append("a", 0, "old", "one");
             new StoreClient(old).append("a", 1, "old", "two");
             OneNode.execute("UPDATE " + keyspace() + ".event USING TIMESTAMP " + TIME_OF_THIRD
                     + " SET plain = [1, 3, 300, 0, 3] WHERE entity = 'a' AND bucket = 0");
-            assertThat(get(next.head("a"))).as("what is certain").isEqualTo(2);
+            assertThat(get(next.head("a"))).as("confirmed events").isEqualTo(2);
             assertThat(get(next.recover("a"))).isEqualTo(2);
 
             assertThat(new StoreClient(next).append("a", 2, "next", "three")).isEqualTo(new Appended(3));
@@ -102,7 +102,7 @@ final class PlainAppendsIT {
         }
     }
 
-    /** By reading the event it has brought it to a quorum; whoever was about to give it up is too late. */
+    /** The feed's read has repaired the event to a quorum, so a store that was about to discard it is too late. */
     @Test
     void an_event_that_a_feed_has_returned_is_not_discarded() {
         try (var old = OneNode.open(url)) {
@@ -111,11 +111,11 @@ final class PlainAppendsIT {
                 add(epoch, "three");
                 follow(old);
             };
-            try (var next = openInterrupted(LOOK_FOR_LAST, read)) {
+            try (var next = openInterrupted(READ_LAST_APPEND, read)) {
                 assertThat(get(next.recover("a"))).isEqualTo(3);
                 assertThat(new StoreClient(next).append("a", 3, "next", "four")).isEqualTo(new Appended(4));
-                awaitTold(next, "a 4 four");
-                assertThat(told).containsExactly("a 1 one", "a 2 two", "a 3 three", "a 4 four");
+                awaitDelivered(next, "a 4 four");
+                assertThat(delivered).containsExactly("a 1 one", "a 2 two", "a 3 three", "a 4 four");
             }
         }
     }
@@ -123,24 +123,27 @@ final class PlainAppendsIT {
     @Test
     void an_event_that_is_discarded_during_a_read_is_not_in_the_feed() {
         giveUpThirdDuring(READ_OF_FEED, this::follow);
-        assertThat(told).containsExactly("a 1 one", "a 2 two");
+        assertThat(delivered).containsExactly("a 1 one", "a 2 two");
         try (var store = OneNode.open(url)) {
             new StoreClient(store).append("a", 2, "next", "three");
-            awaitTold(store, "a 3 three");
-            assertThat(told).containsExactly("a 1 one", "a 2 two", "a 3 three");
+            awaitDelivered(store, "a 3 three");
+            assertThat(delivered).containsExactly("a 1 one", "a 2 two", "a 3 three");
         }
     }
 
     @Test
-    void what_is_given_up_while_a_history_is_read_is_not_part_of_it() {
+    void an_event_that_is_discarded_during_a_replay_is_not_replayed() {
         giveUpThirdDuring(
-                LOOK_FOR_LAST,
+                READ_LAST_APPEND,
                 store -> assertThat(new StoreClient(store).records("a")).containsExactly("one", "two"));
     }
 
-    /** A feed has taken the entity over again, for others who died, while an append of old times was on its way. */
+    /**
+     * A feed has taken over the entity again, on behalf of stores that died, while an append of an earlier term was in
+     * flight.
+     */
     @Test
-    void an_append_does_not_use_what_a_feed_holds_meanwhile() {
+    void an_append_does_not_use_a_concurrent_takeover_by_a_feed() {
         try (var next = OneNode.open(url)) {
             new StoreClient(next).append("a", 0, "next", "one");
             var self = new CompletableFuture<EventStore>();
@@ -179,7 +182,7 @@ final class PlainAppendsIT {
         }
     }
 
-    /** Whoever has answered for an event knows that it was there. */
+    /** A store that has acknowledged an event can be certain that it existed. */
     @Test
     void an_owner_reports_that_its_own_append_is_missing() {
         try (var store = OneNode.open(url)) {
@@ -192,12 +195,14 @@ final class PlainAppendsIT {
             assertThat(StoreClient.failureOf(store.replay("a", 1, 2, 2, event -> {})))
                     .hasMessageContaining("a at revision 2 is missing");
             assertThat(StoreClient.failureOf(store.append(StoreClient.appendOf("a", 1, "w", "two"))))
-                    .as("a retry is not told that it is stored")
+                    .as("a retry is not acknowledged")
                     .hasMessageContaining("a at revision 2 is missing");
         }
     }
 
-    /** Version 2 deleted the keys of a partition at a time by the clock, and plain events have small times. */
+    /**
+     * Version 2 deleted the keys of a partition with a wall-clock timestamp, and plain appends have lower timestamps.
+     */
     @Test
     void keys_are_found_behind_a_history_that_an_older_release_has_emptied() {
         try (var store = OneNode.open(url)) {
@@ -212,7 +217,7 @@ final class PlainAppendsIT {
         }
     }
 
-    /** The epoch in which they are announced. It is over, so the feed tells them. */
+    /** Returns the epoch in which the events are announced. It is closed, so the feed delivers them. */
     private long addTwoAndHalfOfTheThird(EventStore store) {
         var client = new StoreClient(store);
         client.append("a", 0, "old", "one");
@@ -227,7 +232,7 @@ final class PlainAppendsIT {
         return epoch;
     }
 
-    /** It is seen to be there by this request of a reader, and was not by who takes the entity over. */
+    /** This request of a reader finds the third event, but the store that takes over the entity has missed it. */
     private void giveUpThirdDuring(String request, Consumer<EventStore> reading) {
         var isSeen = new CompletableFuture<Void>();
         var isGivenUp = new CompletableFuture<Long>();
@@ -249,7 +254,7 @@ final class PlainAppendsIT {
                         THREADS);
                 isSeen.join();
             };
-            try (var next = openInterrupted(LOOK_FOR_LAST, read)) {
+            try (var next = openInterrupted(READ_LAST_APPEND, read)) {
                 isGivenUp.complete(get(next.recover("a")));
                 assertThat(isGivenUp).isCompletedWithValue(2L);
                 get(isRead);
@@ -257,12 +262,12 @@ final class PlainAppendsIT {
         }
     }
 
-    /** So far that all is told that was announced until now. */
+    /** Reads until all events that were announced so far are delivered. */
     private void moveEpoch() {
         OneNode.moveEpoch(keyspace(), Epochs.OPEN + 1, 100);
     }
 
-    /** The other half of an append that is under way. */
+    /** Writes the other half of an append that is in flight. */
     private void add(long epoch, String event) {
         var bytes = event.getBytes(StandardCharsets.UTF_8);
         OneNode.execute("INSERT INTO " + keyspace()
@@ -272,10 +277,10 @@ final class PlainAppendsIT {
                 + TIME_OF_THIRD);
     }
 
-    /** A store to which something happens before it gets the answer to its first request of a kind. */
+    /** Opens a store that runs an action before it receives the response to its first request of a kind. */
     private EventStore openInterrupted(String request, Runnable interruption) {
         var isOver = new AtomicBoolean();
-        UnaryOperator<CqlSession> faults = real -> BentSession.sending(real, sent -> {
+        UnaryOperator<CqlSession> faults = real -> InterceptedSession.sending(real, sent -> {
             var isMeant = sent instanceof BoundStatement bound
                     && bound.getPreparedStatement().getQuery().contains(request)
                     && isOver.compareAndSet(false, true);
@@ -286,18 +291,18 @@ final class PlainAppendsIT {
         return CassandraStore.open(OneNode.settings(url), CassandraSettings.from(OneNode.config(url)), faults);
     }
 
-    private void awaitTold(EventStore store, String event) {
+    private void awaitDelivered(EventStore store, String event) {
         moveEpoch();
-        await().atMost(PATIENCE).until(() -> {
+        await().atMost(TIMEOUT).until(() -> {
             follow(store);
-            return told.contains(event);
+            return delivered.contains(event);
         });
     }
 
     private synchronized void follow(EventStore store) {
         var page = get(store.feed(Slices.ALL, "", cursor, 100));
         page.events()
-                .forEach(event -> told.add(event.entity() + " " + event.revision() + " "
+                .forEach(event -> delivered.add(event.entity() + " " + event.revision() + " "
                         + event.record().toStringUtf8()));
         cursor = page.next();
     }

@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that wants TLS and a password. Whoever has not the right ones is told which it is, in one sentence. */
+/** Tests a server that requires TLS and a password. A wrong certificate or password is reported in one sentence. */
 @Tag("long")
 final class PrivateRingIT {
-    private static final String WORD = "parvi-test";
+    private static final String PASSWORD = "parvi-test";
 
     @TempDir
     static Path folder = Path.of("");
@@ -42,10 +42,10 @@ final class PrivateRingIT {
                 .with(
                         "client_encryption_options",
                         "{enabled: true, optional: false, keystore: \"" + folder.resolve("node.p12")
-                                + "\", keystore_password: " + WORD + ", store_type: PKCS12}");
+                                + "\", keystore_password: " + PASSWORD + ", store_type: PKCS12}");
         servers = CassandraServers.start(1, folder.resolve("server"), options, progress -> {});
         Files.writeString(folder.resolve("password"), "cassandra\n");
-        // The first user is made some seconds after the start.
+        // The first user is created some seconds after the start.
         await().atMost(Duration.ofSeconds(180))
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
@@ -67,14 +67,14 @@ final class PrivateRingIT {
     }
 
     @Test
-    void a_wrong_password_is_one_sentence() throws IOException {
+    void a_wrong_password_is_reported_in_one_sentence() throws IOException {
         Files.writeString(folder.resolve("wrong"), "guessed\n");
         refusal(with(
                         tls("node"),
                         Stream.of(
                                 "cassandra.user = cassandra",
                                 "cassandra.password-file = \"" + folder.resolve("wrong") + "\"")))
-                .hasMessageStartingWith("Cassandra does not let parvi.persistence.cassandra.user in: ")
+                .hasMessageStartingWith("Cassandra rejects the login of parvi.persistence.cassandra.user: ")
                 .hasMessageContaining("Provided username cassandra and/or password are incorrect");
     }
 
@@ -87,7 +87,7 @@ final class PrivateRingIT {
     }
 
     @Test
-    void a_truststore_that_cannot_be_opened_is_one_sentence() {
+    void a_truststore_that_cannot_be_opened_is_reported_in_one_sentence() {
         refusal(with(
                         Stream.of(
                                 "cassandra.tls.enabled = on",
@@ -99,7 +99,7 @@ final class PrivateRingIT {
     private static AbstractThrowableAssert<?, ? extends Throwable> refusal(String... changes) {
         return assertThatThrownBy(() -> OneNode.open(url(), changes).close())
                 .isInstanceOf(UnusableStore.class)
-                .satisfies(refusal -> assertThat(refusal.getMessage()).doesNotContain("\n", WORD, "guessed"));
+                .satisfies(refusal -> assertThat(refusal.getMessage()).doesNotContain("\n", PASSWORD, "guessed"));
     }
 
     private static String[] with(Stream<String> tls, Stream<String> user) {
@@ -110,7 +110,7 @@ final class PrivateRingIT {
         return Stream.of(
                 "cassandra.tls.enabled = on",
                 "cassandra.tls.truststore = \"" + folder.resolve(trusted + "-trust.p12") + "\"",
-                "cassandra.tls.truststore-password = " + WORD);
+                "cassandra.tls.truststore-password = " + PASSWORD);
     }
 
     private static Stream<String> user(String name) {
@@ -123,7 +123,7 @@ final class PrivateRingIT {
         return "cassandra://" + address.getHostString() + ":" + address.getPort() + "/private";
     }
 
-    /** A key with a certificate of its own, and a store for those who trust it. */
+    /** Creates a key with a self-signed certificate, and a truststore for clients. */
     private static void certificate(String name) throws IOException, InterruptedException {
         var key = folder.resolve(name + ".p12").toString();
         var file = folder.resolve(name + ".crt").toString();
@@ -156,11 +156,11 @@ final class PrivateRingIT {
     private static void keytool(String... arguments) throws IOException, InterruptedException {
         var program = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
         var command = Stream.of(
-                        Stream.of(program), Stream.of(arguments), Stream.of("-storetype", "PKCS12", "-storepass", WORD))
+                        Stream.of(program), Stream.of(arguments), Stream.of("-storetype", "PKCS12", "-storepass", PASSWORD))
                 .flatMap(each -> each)
                 .toList();
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
     }
 }

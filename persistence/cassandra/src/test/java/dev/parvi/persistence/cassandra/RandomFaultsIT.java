@@ -32,15 +32,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Several stores that all write to the same few entities and read them, while any of their requests gets lost, comes late or is not answered.
- * What was answered must stay; and nobody may be shown what is not part of the history in the end.
+ * Several stores write and read the same few entities, while any request may be lost, delayed or left unanswered.
+ * Acknowledged events must remain, and readers must see only events that are part of the final history.
  */
 final class RandomFaultsIT {
     private static final int STORES = 3;
     private static final int ENTITIES = 3;
     private static final Duration LOAD = Duration.ofSeconds(10);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    /** One request in so many fails. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    /** One in this number of requests fails. */
     private static final int FAILS = 40;
 
     private static final int LIFE_MILLIS_MAX = 2_000;
@@ -51,12 +51,12 @@ final class RandomFaultsIT {
     private final Map<Place, String> acknowledged = new ConcurrentHashMap<>();
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private final Map<Place, String> shown = new ConcurrentHashMap<>();
-    private final Map<Place, String> told = new ConcurrentHashMap<>();
+    private final Map<Place, String> delivered = new ConcurrentHashMap<>();
     private final Queue<String> contradictions = new ConcurrentLinkedQueue<>();
     private volatile boolean isOver;
 
     @Test
-    void what_is_answered_stays_and_what_is_shown_is_so() throws InterruptedException {
+    void acknowledged_events_remain_and_readers_see_only_the_final_history() throws InterruptedException {
         OneNode.openFast(url).close();
         var lives = IntStream.range(0, STORES)
                 .mapToObj(n -> CompletableFuture.runAsync(() -> live(n), THREADS))
@@ -69,7 +69,7 @@ final class RandomFaultsIT {
         }
     }
 
-    /** A store after the other, each of which dies in the middle of its work. */
+    /** Runs one store after the other. Each of them dies in the middle of its work. */
     private void live(int number) {
         for (var life = 0; !isOver; life++) {
             var faults = new Faults();
@@ -121,7 +121,7 @@ final class RandomFaultsIT {
                 get(store.replay(entity, from, Long.MAX_VALUE, 100, events::add));
                 events.forEach(event -> show(shown, event));
             } catch (CompletionException unanswered) {
-                // It is the store's right; the next read will do.
+                // The store may refuse a read; the next one is sufficient.
             }
         }
     }
@@ -133,7 +133,7 @@ final class RandomFaultsIT {
             try {
                 cursor = follow(store, cursor);
             } catch (CompletionException unanswered) {
-                // The same page is asked for again.
+                // The same page is requested again.
             }
         }
     }
@@ -141,7 +141,7 @@ final class RandomFaultsIT {
     private String follow(EventStore store, String cursor) {
         var page = get(store.feed(Slices.ALL, "", cursor, 100));
         assertThat(page.damaged()).isEmpty();
-        page.events().forEach(event -> show(told, event));
+        page.events().forEach(event -> show(delivered, event));
         return page.next();
     }
 
@@ -161,15 +161,15 @@ final class RandomFaultsIT {
             get(witness.recover("e" + e));
             new StoreClient(witness).replay("e" + e).forEach(event -> show(history, event));
         }
-        assertThat(history).as("what was acknowledged").containsAllEntriesOf(acknowledged);
-        assertThat(history).as("what readers were shown").containsAllEntriesOf(shown);
-        assertThat(history).as("what feeds told").containsAllEntriesOf(told);
+        assertThat(history).as("acknowledged events").containsAllEntriesOf(acknowledged);
+        assertThat(history).as("events returned to readers").containsAllEntriesOf(shown);
+        assertThat(history).as("events delivered by feeds").containsAllEntriesOf(delivered);
         assertThat(history.values()).doesNotHaveDuplicates().doesNotContainAnyElementsOf(refused);
         var cursor = new String[] {""};
-        told.clear();
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        delivered.clear();
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             cursor[0] = follow(witness, cursor[0]);
-            assertThat(told).containsAllEntriesOf(acknowledged);
+            assertThat(delivered).containsAllEntriesOf(acknowledged);
         });
         System.out.println("random faults: " + acknowledged.size() + " appends acknowledged, " + refused.size()
                 + " refused, " + (history.size() - acknowledged.size()) + " stored without an answer, " + shown.size()
@@ -184,7 +184,7 @@ final class RandomFaultsIT {
         }
     }
 
-    /** Between a store and its ring. */
+    /** Injects faults between a store and its cluster. */
     private static final class Faults {
         volatile boolean isDead;
 
@@ -199,26 +199,26 @@ final class RandomFaultsIT {
         }
 
         private CqlSession session(CqlSession real) {
-            return BentSession.sending(real, request -> send(real, request));
+            return InterceptedSession.sending(real, request -> send(real, request));
         }
 
         private CompletionStage<AsyncResultSet> send(CqlSession real, Statement<?> request) {
             var random = ThreadLocalRandom.current();
-            var silence = CompletableFuture.<AsyncResultSet>failedFuture(new DriverTimeoutException("no answer"));
-            if (isDead) return silence;
+            var noResponse = CompletableFuture.<AsyncResultSet>failedFuture(new DriverTimeoutException("no answer"));
+            if (isDead) return noResponse;
             var late =
                     CompletableFuture.delayedExecutor(random.nextInt(LATE_MILLIS_MAX), TimeUnit.MILLISECONDS, THREADS);
             return switch (random.nextInt(FAILS)) {
-                // Lost.
-                case 0 -> silence;
-                // Carried out, and the answer lost.
-                case 1 -> real.executeAsync(request).thenCompose(lost -> silence);
-                // Carried out when nobody waits for it any more.
+                // The request is lost.
+                case 0 -> noResponse;
+                // The request is executed, and the response is lost.
+                case 1 -> real.executeAsync(request).thenCompose(lost -> noResponse);
+                // The request is executed after the caller has stopped waiting.
                 case 2 -> {
                     late.execute(() -> real.executeAsync(request));
-                    yield silence;
+                    yield noResponse;
                 }
-                // Slow, one way or the other.
+                // The request or the response is delayed.
                 case 3 -> CompletableFuture.supplyAsync(() -> request, late).thenCompose(real::executeAsync);
                 case 4 -> real.executeAsync(request).thenApplyAsync(answer -> answer, late);
                 default -> real.executeAsync(request);

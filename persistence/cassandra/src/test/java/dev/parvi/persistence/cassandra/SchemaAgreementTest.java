@@ -22,15 +22,15 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** The wait for one schema on all nodes, with answers that are made up; {@link SchemaDisagreementIT} has real servers. */
+/** Tests the wait for schema agreement with stubbed responses; {@link SchemaDisagreementIT} uses real servers. */
 final class SchemaAgreementTest {
-    private static final String SILENCE = "";
+    private static final String NO_RESPONSE = "";
     private static final String OLD = new UUID(0, 1).toString();
     private static final String NEW = new UUID(0, 2).toString();
 
     private final Node prompt = node(1);
     private final Node late = node(2);
-    private final Queue<String> lateAnswers = new ArrayDeque<>(List.of(OLD, SILENCE, NEW));
+    private final Queue<String> lateAnswers = new ArrayDeque<>(List.of(OLD, NO_RESPONSE, NEW));
 
     @Test
     void a_node_with_an_old_schema_or_without_an_answer_is_waited_for() {
@@ -53,7 +53,7 @@ final class SchemaAgreementTest {
 
     private ResultSet answer(Node asked) {
         var version = asked == late ? lateAnswers.remove() : NEW;
-        if (version.equals(SILENCE)) throw new DriverTimeoutException("no answer");
+        if (version.equals(NO_RESPONSE)) throw new DriverTimeoutException("no answer");
         var row = stub(Row.class, Map.of("getUuid", column -> UUID.fromString(version)));
         return stub(ResultSet.class, Map.of("one", none -> row));
     }
@@ -68,7 +68,7 @@ final class SchemaAgreementTest {
                         "getEndPoint", none -> address));
     }
 
-    /** Answers these methods, by name, and no others. */
+    /** Creates a stub that implements only the methods with these names. */
     private static <T> T stub(Class<T> type, Map<String, Function<Object[], Object>> answers) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {

@@ -34,7 +34,7 @@ final class SchemaDisagreementIT {
     @BeforeAll
     static void start() {
         var options = CassandraOptions.standard();
-        // A node that missed a change asks the others once a minute, unless this says otherwise.
+        // By default, a node that missed a change asks the others only once a minute.
         for (var node = 1; node <= 3; node++)
             options = options.withEnvironment(
                     node, Map.of("JDK_JAVA_OPTIONS", "-Dcassandra.schema_pull_interval_ms=1000"));
@@ -47,7 +47,7 @@ final class SchemaDisagreementIT {
     }
 
     @Test
-    void a_node_that_is_frozen_meanwhile_hears_of_it_when_it_thaws() {
+    void a_frozen_node_receives_the_change_when_it_resumes() {
         var url = url("frozen");
         var node = servers.nodes().get(2);
         node.freeze();
@@ -65,7 +65,7 @@ final class SchemaDisagreementIT {
     }
 
     @Test
-    void a_node_that_is_down_meanwhile_has_it_when_it_is_back() {
+    void a_stopped_node_receives_the_change_when_it_restarts() {
         var url = url("down");
         var node = servers.nodes().get(2);
         node.kill();
@@ -84,7 +84,7 @@ final class SchemaDisagreementIT {
         }
     }
 
-    /** Through each node alone, so the one that missed the change as well. */
+    /** Uses each node on its own, including the one that missed the change. */
     private static void requireServing(String url) {
         for (var n = 0; n < 3; n++) {
             try (var store = ThreeCoordinators.open(servers.nodes().get(n), url, Duration.ZERO, "auto-migrate = off")) {
@@ -109,11 +109,11 @@ final class SchemaDisagreementIT {
     }
 
     private static String versionAt(CassandraServers.Node node) {
-        var patient = DriverConfigLoader.programmaticBuilder()
+        var longTimeouts = DriverConfigLoader.programmaticBuilder()
                 .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(20))
                 .build();
         try (var session = CqlSession.builder()
-                .withConfigLoader(patient)
+                .withConfigLoader(longTimeouts)
                 .addContactPoint(node.address())
                 .withLocalDatacenter(servers.datacenter())
                 .build()) {

@@ -4,7 +4,10 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStoreConformance;
 import org.junit.jupiter.api.Tag;
 
-/** The conformance suite where almost every append begins a partition: whatever crosses a boundary crosses it here. */
+/**
+ * Runs the conformance suite with partitions so small that almost every append starts one, to test all operations
+ * across their boundaries.
+ */
 @Tag("long")
 final class SmallPartitionsConformanceIT extends EventStoreConformance {
     @Override

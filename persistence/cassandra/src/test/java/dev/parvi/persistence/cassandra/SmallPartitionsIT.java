@@ -12,7 +12,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Where almost every append begins a partition. {@link SmallPartitionsConformanceIT} runs the whole suite there. */
+/**
+ * Tests partitions so small that almost every append starts one. {@link SmallPartitionsConformanceIT} runs the whole
+ * suite with them.
+ */
 final class SmallPartitionsIT {
     static final String SMALL = "cassandra.bucket-events-max = 2";
 
@@ -26,7 +29,7 @@ final class SmallPartitionsIT {
     }
 
     @Test
-    void a_store_that_remembers_nothing_finds_the_end_of_many_partitions() {
+    void a_store_without_a_cached_tail_finds_the_end_of_many_partitions() {
         for (var revision = 0; revision < 23; revision++) client.append("a", revision, "w", "event " + revision);
         try (var other = OneNode.open(url, SMALL)) {
             var reader = new StoreClient(other);

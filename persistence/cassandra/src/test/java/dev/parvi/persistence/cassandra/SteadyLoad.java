@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/** Clients with entities of their own: each appends to one after the other, a little at a time, until the load is over. */
+/** Clients that each append to their own entities in turn, at a low rate, until the load is stopped. */
 final class SteadyLoad {
     private static final long PAUSE_MILLIS = 5;
 
@@ -36,7 +36,7 @@ final class SteadyLoad {
         return clients.stream().map(client -> client.acknowledged.get()).toList();
     }
 
-    /** Those since it was last asked. */
+    /** Returns the failures since the last call. */
     List<Throwable> takeFailures() {
         synchronized (failures) {
             var taken = List.copyOf(failures);
@@ -50,7 +50,10 @@ final class SteadyLoad {
         for (var client : clients) client.join();
     }
 
-    /** Every acknowledged event is there, once and in its place; what is there besides was answered with a failure. */
+    /**
+     * Verifies that every acknowledged event exists once at its revision, and that all other stored events belong to
+     * failed appends.
+     */
     void verify() {
         clients.forEach(Client::verify);
     }
@@ -110,7 +113,7 @@ final class SteadyLoad {
             acknowledged.incrementAndGet();
         }
 
-        /** What an unknown outcome left behind is part of the history now. */
+        /** Events that were stored despite an unknown outcome are part of the history now. */
         private void lookUp(Known known) {
             var head = client.head(known.entity);
             assertThat(head).as("head of " + known.entity).isGreaterThanOrEqualTo(known.events.size());

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three stores on one keyspace, by a clock of its own each. Each asks a node of its own first, and the next one when a
- * request fails, until it has written: what the driver does by chance.
+ * Three stores on one keyspace, each with its own clock. Each starts with a different coordinator, and tries the next
+ * one after a failure until the write succeeds. The driver does the same in random order.
  */
 final class ThreeCoordinators implements AutoCloseable {
     private final EventStore[] stores;
@@ -31,16 +31,16 @@ final class ThreeCoordinators implements AutoCloseable {
                 .toArray(EventStore[]::new));
     }
 
-    /** A store that asks one node only. */
+    /** Opens a store that uses a single coordinator. */
     static EventStore open(CassandraServers.Node coordinator, String url, Duration skew, String... changes) {
         return open(List.of(coordinator), url, skew, changes);
     }
 
     private static EventStore open(
             List<CassandraServers.Node> coordinators, String url, Duration skew, String... changes) {
-        var patient = Stream.of("cassandra.request-timeout = 10s", "cassandra.resolve-timeout = 25s");
+        var longTimeouts = Stream.of("cassandra.request-timeout = 10s", "cassandra.resolve-timeout = 25s");
         var config =
-                OneNode.config(url, Stream.concat(patient, Stream.of(changes)).toArray(String[]::new));
+                OneNode.config(url, Stream.concat(longTimeouts, Stream.of(changes)).toArray(String[]::new));
         return CassandraStore.open(
                 OneNode.settings(url), CassandraSettings.from(config), real -> through(coordinators, skew, real));
     }
@@ -63,7 +63,7 @@ final class ThreeCoordinators implements AutoCloseable {
 
     private static CqlSession through(List<CassandraServers.Node> coordinators, Duration skew, CqlSession real) {
         var failures = new AtomicInteger();
-        return BentSession.sending(real, request -> {
+        return InterceptedSession.sending(real, request -> {
             var coordinator = coordinators.get(failures.get() % coordinators.size());
             return real.executeAsync(request.setNode(find(coordinator, real))
                             .setQueryTimestamp(micros(Instant.now().plus(skew))))

@@ -52,7 +52,7 @@ final class TimersIT {
     }
 
     @Test
-    void a_timer_is_found_although_a_wrong_clock_has_looked_for_later_ones() {
+    void a_timer_is_found_although_a_node_with_a_wrong_clock_has_read_later_ones() {
         var now = System.currentTimeMillis();
         var first = timer("first", now + 1);
         var second = timer("second", now + 2);

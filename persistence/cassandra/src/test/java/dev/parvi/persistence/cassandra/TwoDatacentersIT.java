@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** One server in the east, which Parvi uses, and two in the west: without these nothing can be agreed on by both datacenters. */
+/**
+ * Parvi uses one server in the east. Without the two servers in the west, there is no quorum across both datacenters.
+ */
 @Tag("long")
 final class TwoDatacentersIT {
     private static final List<String> DATACENTERS = List.of("east", "west", "west");
@@ -47,7 +49,7 @@ final class TwoDatacentersIT {
     }
 
     @Test
-    void a_store_opens_while_the_other_datacenter_is_away() throws IOException {
+    void a_store_opens_while_the_other_datacenter_is_down() throws IOException {
         log.start();
         logger.setLevel(Level.WARN);
         logger.addAppender(log);
@@ -56,7 +58,7 @@ final class TwoDatacentersIT {
             var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/parvi";
             assertThat(append(url, 0, "auto-migrate = on")).isEqualTo(new Appended(1));
             assertThat(logged())
-                    .as("nodes that no connection leads to are not asked")
+                    .as("nodes without a connection are not queried")
                     .noneMatch(line -> line.contains("not checked"));
 
             servers.nodes().get(1).kill();
@@ -69,7 +71,7 @@ final class TwoDatacentersIT {
         }
     }
 
-    /** The control: what all datacenters must agree on cannot be read any more. */
+    /** Negative control: data that needs a quorum across all datacenters can no longer be read. */
     private static void awaitDisagreement(InetSocketAddress contact) {
         var version = SimpleStatement.newInstance("SELECT value FROM parvi.meta WHERE name = 'schema-version'")
                 .setConsistencyLevel(ConsistencyLevel.SERIAL);

@@ -13,32 +13,32 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write protocol of the package, as a machine whose steps may come in any order. One store owns an entity and appends to it, another
- * takes it over and appends as well. Three replicas keep the entity's partition and three the fences. A plain write reaches each replica at
- * any time or never, every read and every agreed change sees any two of three, its answer may be lost, and a store may stand still between
- * all steps.
+ * Models the write protocol as a state machine whose steps may occur in any order. One store owns an entity and appends
+ * to it; another takes it over and appends as well. Three replicas store the entity's partition, and three store the
+ * fences. A plain write reaches each replica at any time or never. Every read and every conditional write sees any two
+ * of three replicas, and its response may be lost. A store may pause between any two steps.
  *
- * <p>Cassandra is modelled as the set of writes that each replica has; reads merge them by timestamp. What the stores decide is decided by
- * the code of the product: {@link PartitionState}, {@link CasState}, {@link Term} and the time limit of {@link Fences}.
+ * <p>Cassandra is modelled as the set of writes that each replica has; reads merge them by timestamp. The stores decide
+ * with production code: {@link PartitionState}, {@link CasState}, {@link Term} and the time limit of {@link Fences}.
  */
 final class WriteProtocolModel {
-    /** What a run leaves out or adds. */
+    /** The safeguards that a run omits, and the faults that it adds. */
     enum Variant {
-        /** An owner acknowledges an append without a look at the fences. */
-        WITHOUT_LOOK,
+        /** An owner acknowledges an append without a check for fences. */
+        WITHOUT_FENCE_CHECK,
         /** A store takes over without a fence. */
         WITHOUT_FENCE,
-        /** A server with the fences is lost, and another copies what one of the others has. */
+        /** A server with fences is lost, and its replacement copies one of the other replicas. */
         SERVER_REPLACED,
         /** The first owner is frozen until that has happened. */
         OWNER_FROZEN,
-        /** An owner trusts its last look at the fences however long ago that was. */
+        /** An owner trusts its last check for fences regardless of its age. */
         WITHOUT_TIME_LIMIT
     }
 
     private enum Phase {
         WRITING,
-        LOOKING,
+        CHECKING_FENCES,
         READING,
         FINDING,
         DECIDING,
@@ -53,14 +53,14 @@ final class WriteProtocolModel {
     private static final Append[][] APPENDS = appends();
     private static final int REVISIONS = 8;
 
-    /** Of a replica of the fences, beside those that it has. */
+    /** Flags of a replica of the fences, stored beside the bits of its fences. */
     private static final int READ_BY = 1 << 16;
 
     private static final int IS_LOST = 1 << 20;
 
     /**
-     * A server is there; was lost a moment ago; has been lost for longer than a request takes; was replaced, which takes half a minute. In
-     * seconds since the loss: the earliest and the latest moment of each.
+     * The earliest and latest time of each phase of a server, in seconds since its loss. The phases are: running; just
+     * lost; lost for longer than a request takes; replaced, which takes half a minute.
      */
     private static final int[] EARLIEST = {0, 0, 5, 30};
 
@@ -88,7 +88,7 @@ final class WriteProtocolModel {
      * @param takeovers how often each of them may try to take the entity over
      */
     State start(int takeovers) {
-        var first = PartitionState.NONE.agreedOn(APPENDS[0][0], 0, IDS[0]);
+        var first = PartitionState.NONE.afterConditionalWrite(APPENDS[0][0], 0, IDS[0]);
         var start = new State(first.cas());
         start.stores[0].takeovers = takeovers;
         start.stores[1].takeovers = takeovers;
@@ -98,7 +98,7 @@ final class WriteProtocolModel {
         return start;
     }
 
-    /** Everything that can happen next. */
+    /** Returns all possible next steps. */
     List<Step> next(State state) {
         var steps = new ArrayList<Step>();
         deliver(state, steps);
@@ -107,7 +107,7 @@ final class WriteProtocolModel {
         for (var store = isFrozen ? 1 : 0; store < 2; store++) {
             switch (state.stores[store].phase) {
                 case WRITING -> writing(state, store, steps);
-                case LOOKING -> look(state, store, steps);
+                case CHECKING_FENCES -> checkFences(state, store, steps);
                 case READING -> readTail(state, store, steps);
                 case FINDING -> find(state, store, steps);
                 case DECIDING -> decide(state, store, steps);
@@ -148,26 +148,26 @@ final class WriteProtocolModel {
         if (state.time == 1
                 && state.stores[0].fence < 0
                 && state.stores[1].fence < 0
-                && state.stores[0].phase != Phase.LOOKING
-                && state.stores[1].phase != Phase.LOOKING) state.step("time passes", steps).time = 2;
+                && state.stores[0].phase != Phase.CHECKING_FENCES
+                && state.stores[1].phase != Phase.CHECKING_FENCES) state.step("time passes", steps).time = 2;
     }
 
     private void writing(State state, int store, List<Step> steps) {
         var self = state.stores[store];
         recover(state.step(NAMES[store] + " gets no answer to its write", steps).stores[store]);
-        if (variants.contains(Variant.SERVER_REPLACED)) lookWithoutAppend(state, store, steps);
+        if (variants.contains(Variant.SERVER_REPLACED)) checkWithoutAppend(state, store, steps);
         if (count(state.events, self.write) < 2) return;
-        if (variants.contains(Variant.WITHOUT_LOOK)) {
-            acknowledge(state.step(NAMES[store] + " acknowledges without a look", steps).stores[store]);
+        if (variants.contains(Variant.WITHOUT_FENCE_CHECK)) {
+            acknowledge(state.step(NAMES[store] + " acknowledges without a fence check", steps).stores[store]);
             return;
         }
         for (var replica = 0; replica < 3; replica++) {
             if ((state.fences[replica] & IS_LOST) != 0) continue;
-            var next = state.step(NAMES[store] + " begins to look for fences", steps);
+            var next = state.step(NAMES[store] + " begins to check for fences", steps);
             next.fences[replica] |= READ_BY << store;
-            next.stores[store].phase = Phase.LOOKING;
+            next.stores[store].phase = Phase.CHECKING_FENCES;
             next.stores[store].found = newFences(state, store, replica);
-            next.stores[store].lookBegan = LATEST[state.time];
+            next.stores[store].checkBegan = LATEST[state.time];
         }
     }
 
@@ -177,11 +177,11 @@ final class WriteProtocolModel {
         return found & state.fences[replica] & ~state.stores[store].known;
     }
 
-    /** Of a second replica; the first has answered. */
-    private void look(State state, int store, List<Step> steps) {
+    /** Reads a second replica; the first has responded. */
+    private void checkFences(State state, int store, List<Step> steps) {
         for (var replica = 0; replica < 3; replica++) {
             if ((state.fences[replica] & (IS_LOST | READ_BY << store)) != 0) continue;
-            var next = state.step(NAMES[store] + " ends its look for fences", steps);
+            var next = state.step(NAMES[store] + " ends its check for fences", steps);
             for (var n = 0; n < 3; n++) next.fences[n] &= ~(READ_BY << store);
             var self = next.stores[store];
             if (holdsOn(state, self, self.found | newFences(state, store, replica))) acknowledge(self);
@@ -189,24 +189,24 @@ final class WriteProtocolModel {
         }
     }
 
-    /** As a store does every few seconds. */
-    private void lookWithoutAppend(State state, int store, List<Step> steps) {
+    /** Models the check that a store makes every few seconds. */
+    private void checkWithoutAppend(State state, int store, List<Step> steps) {
         for (var quorum : QUORUMS) {
             if (((state.fences[quorum[0]] | state.fences[quorum[1]]) & IS_LOST) != 0) continue;
-            var next = state.step(NAMES[store] + " looks for fences between two appends", steps);
+            var next = state.step(NAMES[store] + " checks for fences between two appends", steps);
             var self = next.stores[store];
-            self.lookBegan = LATEST[state.time];
+            self.checkBegan = LATEST[state.time];
             if (!holdsOn(state, self, newFences(state, store, quorum[0]) | newFences(state, store, quorum[1])))
                 recover(self);
         }
     }
 
-    /** Whether an owner may go on after a look that has found these fences. */
+    /** Returns whether an owner may continue after a check that has found these fences. */
     private boolean holdsOn(State state, Store self, int found) {
-        var isLate = !moment(self.lastLook).isWithin(Fences.GAP_MAX, moment(EARLIEST[state.time]));
+        var isLate = !moment(self.lastCheck).isWithin(Fences.GAP_MAX, moment(EARLIEST[state.time]));
         self.known |= found;
-        self.lastLook = self.lookBegan;
-        self.lookBegan = 0;
+        self.lastCheck = self.checkBegan;
+        self.checkBegan = 0;
         return found == 0 && (!isLate || variants.contains(Variant.WITHOUT_TIME_LIMIT));
     }
 
@@ -225,7 +225,7 @@ final class WriteProtocolModel {
 
     private void readTail(State state, int store, List<Step> steps) {
         if (state.stores[store].takeovers == 0) return;
-        var owner = Arrays.asList(IDS).indexOf(state.agreed.owner());
+        var owner = Arrays.asList(IDS).indexOf(state.committed.owner());
         for (var quorum : QUORUMS) {
             var next = state.step(NAMES[store] + " reads the tail", steps);
             var self = next.stores[store];
@@ -239,7 +239,7 @@ final class WriteProtocolModel {
         }
     }
 
-    /** Not before its fence stands. */
+    /** A store takes this step only after its fence is written. */
     private static void find(State state, int store, List<Step> steps) {
         var before = state.stores[store];
         if (before.fence >= 0) {
@@ -248,7 +248,7 @@ final class WriteProtocolModel {
             return;
         }
         for (var quorum : QUORUMS) {
-            var next = state.step(NAMES[store] + " looks for the last plain append", steps);
+            var next = state.step(NAMES[store] + " reads the last plain append", steps);
             var self = next.stores[store];
             self.phase = Phase.DECIDING;
             self.found = next.findLast(before.tail(), quorum);
@@ -263,15 +263,15 @@ final class WriteProtocolModel {
                 recover(state.step(NAMES[store] + " finds that another was faster", steps).stores[store]);
                 continue;
             }
-            var told = state.step(NAMES[store] + " takes over", steps);
-            var after = told.takeOver(before.tail(), before.found, store, quorum);
-            var untold = told.step(NAMES[store] + " takes over and gets no answer", steps);
-            recover(untold.stores[store]);
-            own(told, store, after);
+            var answered = state.step(NAMES[store] + " takes over", steps);
+            var after = answered.takeOver(before.tail(), before.found, store, quorum);
+            var unanswered = answered.step(NAMES[store] + " takes over and gets no answer", steps);
+            recover(unanswered.stores[store]);
+            own(answered, store, after);
         }
     }
 
-    /** Appends behind this state if nobody else has. */
+    /** Appends after this state, unless another store has done so. */
     private static void own(State state, int store, PartitionState after) {
         var self = state.stores[store];
         self.end(Phase.WRITING);
@@ -299,21 +299,24 @@ final class WriteProtocolModel {
         return count;
     }
 
-    /** What became of an acknowledged event, if that is wrong for a store that takes over next; else an empty string. */
+    /**
+     * Describes an acknowledged event that the next owner would not find intact. Returns an empty string if there is
+     * none.
+     */
     static String flaw(State state) {
         var first = state.stores[0].acknowledged;
         var second = state.stores[1].acknowledged;
         if (first == 0 && second == 0) return "";
-        if (first == second) return "both were told that they had stored revision " + first;
+        if (first == second) return "both stores acknowledged revision " + first;
         for (var seen : QUORUMS) {
             var tail = state.tail(seen);
-            for (var looked : QUORUMS) {
+            for (var checked : QUORUMS) {
                 var later = new State(state);
-                var found = later.findLast(tail, looked);
-                for (var agreed : QUORUMS) {
-                    if (!later.tail(agreed).cas().equals(tail.cas())) continue;
+                var found = later.findLast(tail, checked);
+                for (var committed : QUORUMS) {
+                    if (!later.tail(committed).cas().equals(tail.cas())) continue;
                     var last = new State(later);
-                    var head = last.takeOver(tail, found, WITNESS, agreed).head();
+                    var head = last.takeOver(tail, found, WITNESS, committed).head();
                     for (var store = 0; store < 2; store++) {
                         var revision = state.stores[store].acknowledged;
                         if (revision > head) return "the acknowledged revision " + revision + " is lost";
@@ -329,7 +332,7 @@ final class WriteProtocolModel {
         return "";
     }
 
-    /** Something that can happen, and what it leads to. */
+    /** A possible step and the resulting state. */
     record Step(String what, State state) {
         boolean isByOwner() {
             return what.startsWith(NAMES[0]);
@@ -342,7 +345,7 @@ final class WriteProtocolModel {
      * @param revision of the event that was written; 0 for none
      */
     private record Write(PartitionState after, boolean isPlain, int revision, int writer) {
-        /** Agreed changes have the times of ballots, which are later than all plain ones. */
+        /** Conditional writes have the timestamps of ballots, which are later than those of all plain writes. */
         long timestamp() {
             return isPlain
                     ? after.term().timestamp(revision)
@@ -357,8 +360,8 @@ final class WriteProtocolModel {
         private int takeovers;
         private int acknowledged;
         private int known;
-        private int lastLook;
-        private int lookBegan;
+        private int lastCheck;
+        private int checkBegan;
         private int write = -1;
         private int fence = -1;
         private int found;
@@ -372,8 +375,8 @@ final class WriteProtocolModel {
             takeovers = other.takeovers;
             acknowledged = other.acknowledged;
             known = other.known;
-            lastLook = other.lastLook;
-            lookBegan = other.lookBegan;
+            lastCheck = other.lastCheck;
+            checkBegan = other.checkBegan;
             write = other.write;
             fence = other.fence;
             found = other.found;
@@ -385,10 +388,10 @@ final class WriteProtocolModel {
             return tail;
         }
 
-        /** What it knew for the phase that is over does not count any more. */
+        /** Clears the data of the phase that has ended. */
         void end(Phase next) {
             phase = next;
-            lookBegan = 0;
+            checkBegan = 0;
             write = -1;
             found = 0;
             tail = null;
@@ -397,14 +400,14 @@ final class WriteProtocolModel {
         long hash(long hash) {
             var all =
                     mix(hash, phase.ordinal() | expected + 1 << 4 | takeovers << 8 | acknowledged << 12 | known << 16);
-            all = mix(all, lastLook | lookBegan << 8 | write + 1 << 16 | fence + 1 << 20 | found << 24);
+            all = mix(all, lastCheck | checkBegan << 8 | write + 1 << 16 | fence + 1 << 20 | found << 24);
             return tail == null ? all : mix(all, tail.cas());
         }
     }
 
-    /** All that is. Replicas can stand for one another, so they are sorted before states are compared. */
+    /** The state of the whole system. Replicas are interchangeable, so they are sorted before states are compared. */
     static final class State {
-        private CasState agreed;
+        private CasState committed;
         private Write[] writes = {};
         private int[] fenced = {};
         private final int[] events;
@@ -412,15 +415,15 @@ final class WriteProtocolModel {
         private int time;
         private final Store[] stores;
 
-        private State(CasState agreed) {
-            this.agreed = agreed;
+        private State(CasState committed) {
+            this.committed = committed;
             this.events = new int[3];
             this.fences = new int[3];
             this.stores = new Store[] {new Store(), new Store()};
         }
 
         private State(State other) {
-            agreed = other.agreed;
+            committed = other.committed;
             writes = other.writes;
             fenced = other.fenced;
             events = other.events.clone();
@@ -450,7 +453,7 @@ final class WriteProtocolModel {
             return ((events[quorum[0]] | events[quorum[1]]) & 1 << write) != 0;
         }
 
-        /** A read at SERIAL: all see what was agreed on, and of plain writes what two replicas have. */
+        /** Reads at SERIAL, which sees all conditional writes, and the plain writes that two replicas have. */
         private PartitionState tail(int[] quorum) {
             var plain = PlainHead.NONE;
             var latest = 0L;
@@ -460,9 +463,9 @@ final class WriteProtocolModel {
                 plain = writes[n].after.cas().plain();
             }
             var found = new PartitionState.Draft();
-            found.head = agreed.head() == null ? 0 : agreed.head();
+            found.head = committed.head() == null ? 0 : committed.head();
             found.from = found.head + 1;
-            found.cas = new CasState(agreed.head(), agreed.term(), plain, agreed.owner());
+            found.cas = new CasState(committed.head(), committed.term(), plain, committed.owner());
             return PartitionState.read(found);
         }
 
@@ -476,8 +479,8 @@ final class WriteProtocolModel {
         }
 
         /**
-         * Whose event the last plain append is, counted from 1, or 0 if it is not there. A read brings what it finds to the replicas that
-         * it asks.
+         * Returns the writer of the last plain append, counted from 1, or 0 if its event is missing. The read repairs
+         * the replicas that it queries.
          */
         private int findLast(PartitionState tail, int[] quorum) {
             if (!tail.cas().isPlain()) return 0;
@@ -490,17 +493,17 @@ final class WriteProtocolModel {
 
         private PartitionState takeOver(PartitionState tail, int found, int store, int[] quorum) {
             var after = tail.takenOver(found > 0, IDS[store]);
-            agreed = after.cas();
+            committed = after.cas();
             var place = write(new Write(after, false, found > 0 ? (int) tail.head() : 0, found - 1));
             for (var replica : quorum) events[replica] |= 1 << place;
             return after;
         }
 
-        /** The same for states that differ in nothing that matters. */
+        /** Returns the same value for equivalent states. */
         long hash() {
             Arrays.sort(events);
             Arrays.sort(fences);
-            var hash = mix(time, agreed);
+            var hash = mix(time, committed);
             for (var write : writes)
                 hash = mix(
                         hash,

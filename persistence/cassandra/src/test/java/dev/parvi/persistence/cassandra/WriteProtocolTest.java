@@ -41,16 +41,16 @@ final class WriteProtocolTest {
         assertThat(new Search(new WriteProtocolModel(variants)).atRandom(2)).isEmpty();
     }
 
-    /** The controls: the model sees what the fence, the look and the time limit are for. */
+    /** Negative controls: the model detects a missing fence, fence check or time limit. */
     @Test
-    void without_a_time_limit_between_looks_it_loses_an_event() {
+    void without_a_time_limit_between_fence_checks_an_event_is_lost() {
         var variants = Set.of(Variant.SERVER_REPLACED, Variant.OWNER_FROZEN, Variant.WITHOUT_TIME_LIMIT);
         assertThat(new Search(new WriteProtocolModel(variants)).everything(1)).contains("revision");
     }
 
     @Test
-    void without_a_look_at_the_fences_an_event_is_lost() {
-        assertThat(new Search(new WriteProtocolModel(Set.of(Variant.WITHOUT_LOOK))).atRandom(1))
+    void without_a_fence_check_an_event_is_lost() {
+        assertThat(new Search(new WriteProtocolModel(Set.of(Variant.WITHOUT_FENCE_CHECK))).atRandom(1))
                 .contains("revision");
     }
 
@@ -60,7 +60,7 @@ final class WriteProtocolTest {
                 .contains("revision");
     }
 
-    /** What it finds is a flaw with the steps that lead to it, or an empty string. */
+    /** The result is a violation with the steps that lead to it, or an empty string. */
     private static final class Search {
         private final WriteProtocolModel model;
         private int states;
@@ -93,13 +93,13 @@ final class WriteProtocolTest {
             return "";
         }
 
-        /** The owner is frozen for a while in each. */
+        /** The owner is frozen for a while in each schedule. */
         String atRandom(int takeovers) {
             var random = new Random(SEED);
             for (var n = 0; n < SCHEDULES; n++) {
                 var path = new ArrayList<Step>();
                 var next = List.of(new Step("start", model.start(takeovers)));
-                // Schedules end at any moment, so each state on the way is looked at in some of them.
+                // Schedules end at any moment, so each intermediate state is checked in some of them.
                 var steps = 1 + random.nextInt(STEPS_MAX);
                 var thaw = random.nextInt(steps);
                 while (!next.isEmpty() && path.size() < steps) {
@@ -124,12 +124,12 @@ final class WriteProtocolTest {
         }
     }
 
-    /** A set of numbers without an object for each. */
+    /** A set of numbers without boxing. */
     private static final class Hashes {
         private long[] table = new long[1 << 16];
         private int size;
 
-        /** False if it was there. */
+        /** Returns false if the set already contains the number. */
         boolean add(long hash) {
             if (size * 2 > table.length) grow();
             var place = place(hash);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests cases that would take too long with the real plugin, such as other settings and memory usage. */
 class HistoryTest {
-    private final List<String> told = new ArrayList<>();
+    private final List<String> delivered = new ArrayList<>();
 
     @Test
     void without_gap_free_numbers_replay_continues_after_a_gap() {
@@ -21,7 +21,7 @@ class HistoryTest {
         history.onPartition();
         feed(history, "a1", "a2", "a5", "a6");
         history.end();
-        assertThat(told).containsExactly("a1 KEPT", "a2 KEPT", "gap 3-4", "a5 KEPT", "a6 KEPT");
+        assertThat(delivered).containsExactly("a1 KEPT", "a2 KEPT", "gap 3-4", "a5 KEPT", "a6 KEPT");
     }
 
     @Test
@@ -30,7 +30,7 @@ class HistoryTest {
         history.onPartition();
         feed(history, "a1", "a2", "b2", "b3");
         history.end();
-        assertThat(told).containsExactly("a1 KEPT", "a2 NOT_REACHED", "b2 NOT_REACHED", "b3 NOT_REACHED");
+        assertThat(delivered).containsExactly("a1 KEPT", "a2 NOT_REACHED", "b2 NOT_REACHED", "b3 NOT_REACHED");
     }
 
     @Test
@@ -39,7 +39,7 @@ class HistoryTest {
         history.onPartition();
         feed(history, "a1", "b1", "a2");
         history.end();
-        assertThat(told).containsExactly("a1 KEPT", "b1 KEPT", "a2 KEPT");
+        assertThat(delivered).containsExactly("a1 KEPT", "b1 KEPT", "a2 KEPT");
     }
 
     @Test
@@ -48,7 +48,7 @@ class HistoryTest {
         history.onPartition();
         LongStream.rangeClosed(1, 50).forEach(number -> {
             history.onRow(event("a", number));
-            assertThat(told).hasSize((int) number - 1);
+            assertThat(delivered).hasSize((int) number - 1);
         });
     }
 
@@ -57,12 +57,12 @@ class HistoryTest {
         return new History(0, settings, new History.Sink() {
             @Override
             public void onRow(JournalEvent event, Fate fate) {
-                told.add(event.writer() + event.sequenceNr() + " " + fate);
+                delivered.add(event.writer() + event.sequenceNr() + " " + fate);
             }
 
             @Override
             public void onGap(long from, long to) {
-                told.add("gap " + from + "-" + to);
+                delivered.add("gap " + from + "-" + to);
             }
         });
     }

@@ -22,7 +22,7 @@ import scala.Option;
 
 /** One instance of an application that uses the stock plugin. Nothing prevents two instances from owning the same persistence id. */
 final class StockApplication implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private final ActorSystem system;
 
     StockApplication(Config config) {
@@ -62,21 +62,21 @@ final class StockApplication implements AutoCloseable {
         }
 
         void stop() {
-            StockApplication.wait(Patterns.gracefulStop(actor, PATIENCE).toCompletableFuture());
+            StockApplication.wait(Patterns.gracefulStop(actor, TIMEOUT).toCompletableFuture());
         }
 
         private void ask(Object message) {
-            StockApplication.wait(Patterns.ask(actor, message, PATIENCE).toCompletableFuture());
+            StockApplication.wait(Patterns.ask(actor, message, TIMEOUT).toCompletableFuture());
         }
     }
 
     private static <T> T wait(CompletableFuture<T> answer) {
         try {
-            return answer.get(PATIENCE.toSeconds(), SECONDS);
+            return answer.get(TIMEOUT.toSeconds(), SECONDS);
         } catch (ExecutionException failure) {
             throw new IllegalStateException(failure.getCause());
-        } catch (InterruptedException | TimeoutException silence) {
-            throw new IllegalStateException(silence);
+        } catch (InterruptedException | TimeoutException noResponse) {
+            throw new IllegalStateException(noResponse);
         }
     }
 
@@ -85,7 +85,7 @@ final class StockApplication implements AutoCloseable {
         private final CompletableFuture<List<Replayed>> recovered;
         private final List<Replayed> replayed = new ArrayList<>();
         private ActorRef asker = ActorRef.noSender();
-        private int owed;
+        private int unacknowledged;
 
         Cart(String persistenceId, CompletableFuture<List<Replayed>> recovered) {
             this.persistenceId = persistenceId;
@@ -127,9 +127,9 @@ final class StockApplication implements AutoCloseable {
 
         private void store(List<?> events) {
             var from = getSender();
-            owed = events.size();
+            unacknowledged = events.size();
             persistAll(events, event -> {
-                if (--owed == 0) from.tell("stored", getSelf());
+                if (--unacknowledged == 0) from.tell("stored", getSelf());
             });
         }
     }

@@ -51,7 +51,7 @@ class StockReplayIT {
             assertThat(report.isClean()).isTrue();
             assertThat(report.persistenceIds()).isEqualTo(2);
             assertThat(report.events()).isEqualTo(5);
-            assertForetold(journal, "cart-2");
+            assertPredicted(journal, "cart-2");
         }
     }
 
@@ -70,7 +70,7 @@ class StockReplayIT {
         one.own("cart").store("after");
         try (var journal = StockRing.journal(keyspace)) {
             assertThat(texts(journal, "cart")).containsExactly("start", "fresh-2", "fresh-3", "after");
-            assertForetold(journal, "cart");
+            assertPredicted(journal, "cart");
             var findings = new ArrayList<JournalFinding>();
             var report = journal.inspect(findings::add, progress -> {});
             assertThat(findings)
@@ -91,11 +91,11 @@ class StockReplayIT {
         fresh.store("fresh-1");
         try (var journal = StockRing.journal(keyspace)) {
             assertThat(texts(journal, "cart")).containsExactly("stale-1");
-            assertForetold(journal, "cart");
+            assertPredicted(journal, "cart");
             fresh.stop();
             one.own("cart").store("more");
             assertThat(texts(journal, "cart")).containsExactly("fresh-1", "more");
-            assertForetold(journal, "cart");
+            assertPredicted(journal, "cart");
         }
     }
 
@@ -108,7 +108,7 @@ class StockReplayIT {
         try (var journal = StockRing.journal(keyspace, "target-partition-size = " + PARTITION);
                 var session = StockRing.administrator()) {
             assertThat(texts(journal, "cart")).hasSize(6).startsWith("event-8");
-            assertForetold(journal, "cart");
+            assertPredicted(journal, "cart");
             assertThat(journal.inspect(finding -> {}, progress -> {}).isClean()).isTrue();
 
             session.execute("DELETE FROM " + keyspace + ".messages WHERE persistence_id = 'cart' AND partition_nr = 1"
@@ -137,7 +137,7 @@ class StockReplayIT {
                 var session = StockRing.administrator()) {
             session.execute("DELETE FROM " + keyspace + ".messages WHERE persistence_id = 'cart' AND partition_nr = 1");
             assertThat(two.replay("cart")).hasSize(5);
-            assertForetold(journal, "cart");
+            assertPredicted(journal, "cart");
             assertThat(journal.replay("cart").obstacle()).contains("partition 1 is empty, but later ones are not");
             var findings = new ArrayList<JournalFinding>();
             var report = journal.inspect(findings::add, progress -> {});
@@ -153,7 +153,7 @@ class StockReplayIT {
     void the_replay_of_conflicting_writers_is_predicted() {
         var random = new Random(20_261_125);
         var written = 0L;
-        for (var cart = 0; cart < CARTS; cart++) written += quarrel("cart-" + cart, random);
+        for (var cart = 0; cart < CARTS; cart++) written += writeConcurrently("cart-" + cart, random);
         try (var journal = StockRing.journal(keyspace, "page-size = 3")) {
             var theirs = new HashMap<String, List<Replayed>>();
             for (var cart = 0; cart < CARTS; cart++) theirs.put("cart-" + cart, two.replay("cart-" + cart));
@@ -189,7 +189,7 @@ class StockReplayIT {
     }
 
     /** Writes with up to three concurrent owners in two processes. They store one to three events at a time and are sometimes replaced. */
-    private long quarrel(String persistenceId, Random random) {
+    private long writeConcurrently(String persistenceId, Random random) {
         var owners = new ArrayList<Owner>();
         for (var i = 0; i < 3; i++) owners.add(application(random).own(persistenceId));
         var written = 0;
@@ -218,7 +218,7 @@ class StockReplayIT {
     }
 
     /** Replays the events with the plugin in the other process and compares them to the prediction. */
-    private void assertForetold(PekkoJournal journal, String persistenceId) {
+    private void assertPredicted(PekkoJournal journal, String persistenceId) {
         assertThat(replayed(journal.replay(persistenceId))).isEqualTo(two.replay(persistenceId));
     }
 

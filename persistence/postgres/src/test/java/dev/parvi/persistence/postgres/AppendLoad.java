@@ -27,7 +27,7 @@ import java.util.function.IntSupplier;
 
 /** Concurrent callers that each append to a separate entity and record the results. Errors do not stop them. */
 final class AppendLoad {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final EventStore store;
     private final List<Thread> threads = new ArrayList<>();
@@ -36,7 +36,7 @@ final class AppendLoad {
 
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private final Set<String> unknown = ConcurrentHashMap.newKeySet();
-    private final List<String> surprises = Collections.synchronizedList(new ArrayList<>());
+    private final List<String> unexpectedFailures = Collections.synchronizedList(new ArrayList<>());
     private volatile boolean ending;
 
     AppendLoad(EventStore store, int callers) {
@@ -60,19 +60,19 @@ final class AppendLoad {
         return unknown.size();
     }
 
-    /** Returns when so many more were acknowledged. */
+    /** Waits until this number of further appends was acknowledged. */
     void awaitAcknowledged(int more) {
         awaitMore(more, this::acknowledged);
     }
 
-    /** Returns when so many more got another answer. */
+    /** Waits until this number of further appends had another result. */
     void awaitUnacknowledged(int more) {
         awaitMore(more, () -> refused() + unknown());
     }
 
     private void awaitMore(int more, IntSupplier count) {
         var goal = count.getAsInt() + more;
-        await(toString()).atMost(PATIENCE).until(() -> count.getAsInt() >= goal);
+        await(toString()).atMost(TIMEOUT).until(() -> count.getAsInt() >= goal);
     }
 
     void stop() throws InterruptedException {
@@ -85,7 +85,7 @@ final class AppendLoad {
      * exist at most once.
      */
     void verify(StoreClient client) {
-        assertThat(surprises).isEmpty();
+        assertThat(unexpectedFailures).isEmpty();
         var stored = new HashMap<String, String>();
         for (var n = 0; n < threads.size(); n++)
             for (var event : client.replay("entity-" + n))
@@ -127,8 +127,8 @@ final class AppendLoad {
             } catch (OutcomeUnknown perhaps) {
                 unknown.add(text);
                 pause();
-            } catch (RuntimeException | AssertionError surprise) {
-                surprises.add(text + ": " + surprise);
+            } catch (RuntimeException | AssertionError unexpected) {
+                unexpectedFailures.add(text + ": " + unexpected);
                 return;
             }
         }

@@ -27,7 +27,7 @@ final class CuttingProxy implements AutoCloseable {
     /** Both statements that end a transaction. The driver prepares them for a connection and then refers to them by name. */
     private static final Pattern COMMIT = Pattern.compile("(S_\\d+)?\0(COMMIT\0|WITH moved )");
 
-    private final ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final int target;
     private final List<Socket> sockets = Collections.synchronizedList(new ArrayList<>());
     private volatile Fault next = Fault.NONE;
@@ -39,7 +39,7 @@ final class CuttingProxy implements AutoCloseable {
     }
 
     int port() {
-        return door.getLocalPort();
+        return listener.getLocalPort();
     }
 
     void next(Fault fault) {
@@ -51,19 +51,19 @@ final class CuttingProxy implements AutoCloseable {
         cutBefore = text;
     }
 
-    boolean hasStruck() {
+    boolean hasCut() {
         return next == Fault.NONE && cutBefore.isEmpty();
     }
 
     @Override
     public void close() throws IOException {
-        door.close();
+        listener.close();
         for (var socket : List.copyOf(sockets)) socket.close();
     }
 
     private void accept() throws IOException {
         while (true) {
-            var client = door.accept();
+            var client = listener.accept();
             var server = new Socket(InetAddress.getLoopbackAddress(), target);
             sockets.add(client);
             sockets.add(server);

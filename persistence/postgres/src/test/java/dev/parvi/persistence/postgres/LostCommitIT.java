@@ -62,7 +62,7 @@ final class LostCommitIT {
         client.append("a", 0, "w", "one");
         proxy.next(fault);
         assertThat(client.append("a", 1, "w", "two", "three")).isEqualTo(new Appended(3));
-        assertThat(proxy.hasStruck()).isTrue();
+        assertThat(proxy.hasCut()).isTrue();
         assertThat(client.append("a", 3, "w", "four")).isEqualTo(new Appended(4));
         assertThat(client.records("a")).containsExactly("one", "two", "three", "four");
         assertThat(store.stats().failed() + store.stats().fenced()).isZero();
@@ -114,7 +114,7 @@ final class LostCommitIT {
         proxy.cutOnceBefore("pg_terminate_backend");
         proxy.next(Fault.KEEP_COMMIT);
         assertThat(client.append("a", 1, "w", "two")).isEqualTo(new Appended(2));
-        assertThat(proxy.hasStruck()).isTrue();
+        assertThat(proxy.hasCut()).isTrue();
     }
 
     @Test

@@ -34,12 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the feed with overlapping transactions, foreign transactions and restored dumps. */
 final class PostgresFeedTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     @TempDir
     Path folder = Path.of("");
 
-    /** Its own: transactions and locks of other tests would be in the way. */
+    /** A separate server, because transactions and locks of other tests would interfere. */
     private static @Nullable PostgresServer own;
 
     private final PostgresServer server = server();
@@ -47,7 +47,7 @@ final class PostgresFeedTest {
     private final String schema = config.getString("parvi.persistence.postgres.schema");
     private final EventStore store = EventStore.open(config);
     private final StoreClient client = new StoreClient(store);
-    private final List<Connection> people = new ArrayList<>();
+    private final List<Connection> foreignConnections = new ArrayList<>();
 
     private static PostgresServer server() {
         var running = own == null ? Stores.startNew() : own;
@@ -67,13 +67,13 @@ final class PostgresFeedTest {
 
     @AfterEach
     void close() throws SQLException {
-        for (var person : people) person.close();
+        for (var foreignConnection : foreignConnections) foreignConnection.close();
         store.close();
     }
 
     @Test
     void an_event_that_is_committed_late_is_still_delivered_in_order() throws SQLException {
-        var slow = person();
+        var slow = foreignConnection();
         execute(slow, "INSERT INTO entity(id, head) VALUES ('slow', 1)");
         execute(
                 slow,
@@ -88,7 +88,7 @@ final class PostgresFeedTest {
         assertThat(reader.next().isLast()).isTrue();
         Awaitility.await().until(() -> reader.next().delayMillis() > 500);
         slow.commit();
-        reader.readUntil(PATIENCE, () -> reader.events() == 3);
+        reader.readUntil(TIMEOUT, () -> reader.events() == 3);
         assertThat(reader.next().delayMillis()).isZero();
         assertThat(reader.entities()).containsExactly("fast", "first", "slow");
     }
@@ -98,11 +98,11 @@ final class PostgresFeedTest {
     void events_of_an_entity_are_in_order_regardless_of_transaction_numbers() throws Exception {
         for (var entity : List.of("gate", "x", "y", "a")) client.append(entity, 0, "w", "one");
         try (var rival = EventStore.open(config)) {
-            var gate = person();
+            var gate = foreignConnection();
             execute(gate, "SELECT FROM entity WHERE id = 'gate' FOR UPDATE");
             var waiting = store.append(appendOf("gate", 1, "w", "two"));
             awaitWriterThatWaits();
-            var y = person();
+            var y = foreignConnection();
             execute(y, "SELECT FROM entity WHERE id = 'y' FOR UPDATE");
             // The new entity keeps the store from appending to all of them in a single statement.
             var group = List.of(
@@ -122,14 +122,14 @@ final class PostgresFeedTest {
                     .as("the first writer had its number first")
                     .isEqualTo("t");
             var reader = FeedReader.from(store, "", 1);
-            reader.readUntil(PATIENCE, () -> reader.events() == 11);
+            reader.readUntil(TIMEOUT, () -> reader.events() == 11);
             assertThat(reader.revisions("a")).containsExactly(1L, 2L, 3L);
         }
     }
 
     private void awaitWriterThatWaits() {
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> ask("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'parvi'"
                                 + " AND wait_event_type = 'Lock'")
                         .equals("1"));
@@ -137,52 +137,52 @@ final class PostgresFeedTest {
 
     @Test
     void a_foreign_transaction_does_not_delay_the_feed() throws SQLException {
-        var stranger = person();
-        execute(stranger, "CREATE TABLE of_a_stranger(n int)");
-        stranger.commit();
-        execute(stranger, "INSERT INTO of_a_stranger VALUES (1)");
+        var unrelated = foreignConnection();
+        execute(unrelated, "CREATE TABLE of_a_stranger(n int)");
+        unrelated.commit();
+        execute(unrelated, "INSERT INTO of_a_stranger VALUES (1)");
         var reader = FeedReader.from(store, get(store.feedEnd()), 10);
         client.append("a", 0, "w", "one", "two");
         assertThat(ask("SELECT bool_and(xact > pg_snapshot_xmin(pg_current_snapshot())) FROM event WHERE writer = 'w'"
                         + " AND entity = (SELECT number FROM entity WHERE id = 'a')"))
-                .as("the stranger is in the way of those who do not know it")
+                .as("the unrelated transaction would delay a reader that does not ignore it")
                 .isEqualTo("t");
-        reader.readUntil(PATIENCE, () -> reader.events() == 2);
+        reader.readUntil(TIMEOUT, () -> reader.events() == 2);
         assertThat(reader.entities()).containsExactly("a");
         var end = FeedReader.from(store, get(store.feedEnd()), 10);
         client.append("a", 2, "w", "three");
-        end.readUntil(PATIENCE, () -> end.events() == 1);
+        end.readUntil(TIMEOUT, () -> end.events() == 1);
         assertThat(end.revisions("a")).containsExactly(3L);
-        stranger.rollback();
+        unrelated.rollback();
         assertThat(reader.next().events()).hasSize(1);
     }
 
     /** Each savepoint has its own number. The server lists them in no order, so a few transactions have many. */
     @Test
     void savepoints_of_foreign_transactions_do_not_delay_the_feed() throws SQLException {
-        execute(person(), "CREATE TABLE of_savepoints(n int)");
-        people.get(0).commit();
+        execute(foreignConnection(), "CREATE TABLE of_savepoints(n int)");
+        foreignConnections.get(0).commit();
         for (var each = 0; each < 3; each++) {
-            var stranger = person();
+            var unrelated = foreignConnection();
             for (var n = 0; n < 20; n++) {
-                execute(stranger, "INSERT INTO of_savepoints VALUES (1)");
-                stranger.setSavepoint();
+                execute(unrelated, "INSERT INTO of_savepoints VALUES (1)");
+                unrelated.setSavepoint();
             }
         }
         var reader = FeedReader.from(store, get(store.feedEnd()), 10);
         client.append("a", 0, "w", "one");
-        reader.readUntil(PATIENCE, () -> reader.events() == 1);
+        reader.readUntil(TIMEOUT, () -> reader.events() == 1);
     }
 
     @Test
     void no_event_is_missed_during_foreign_transactions() throws Exception {
-        execute(person(), "CREATE TABLE of_strangers(n int)");
-        people.get(0).commit();
+        execute(foreignConnection(), "CREATE TABLE of_strangers(n int)");
+        foreignConnections.get(0).commit();
         var stopping = new AtomicBoolean();
         var threads = new ArrayList<Thread>();
         for (var n = 0; n < 2; n++) {
-            var stranger = person();
-            threads.add(new Thread(() -> comeAndGo(stranger, stopping)));
+            var unrelated = foreignConnection();
+            threads.add(new Thread(() -> comeAndGo(unrelated, stopping)));
         }
         try (var other = EventStore.open(config)) {
             for (var writer : List.of(new StoreClient(store), new StoreClient(other)))
@@ -196,7 +196,7 @@ final class PostgresFeedTest {
                 }
             threads.forEach(Thread::start);
             var reader = FeedReader.from(store, "", 7);
-            reader.readUntil(PATIENCE, () -> reader.events() == 1 + 4 * 100 * 3);
+            reader.readUntil(TIMEOUT, () -> reader.events() == 1 + 4 * 100 * 3);
             stopping.set(true);
             for (var thread : threads) thread.join();
             for (var entity : reader.entities())
@@ -206,12 +206,12 @@ final class PostgresFeedTest {
         }
     }
 
-    private static void comeAndGo(Connection stranger, AtomicBoolean stopping) {
+    private static void comeAndGo(Connection unrelated, AtomicBoolean stopping) {
         try {
             for (var n = 0; !stopping.get(); n++) {
-                execute(stranger, "INSERT INTO of_strangers VALUES (1)");
+                execute(unrelated, "INSERT INTO of_strangers VALUES (1)");
                 Thread.sleep(n % 10);
-                stranger.commit();
+                unrelated.commit();
             }
         } catch (SQLException | InterruptedException failure) {
             throw new AssertionError(failure);
@@ -226,7 +226,7 @@ final class PostgresFeedTest {
         var end = get(store.feedEnd());
         try (var other = EventStore.open(config)) {
             var second = FeedReader.from(other, reader.cursor(), 10);
-            second.readUntil(PATIENCE, () -> second.events() == 2);
+            second.readUntil(TIMEOUT, () -> second.events() == 2);
             assertThat(second.revisions("a")).containsExactly(2L, 3L);
             assertThat(FeedReader.from(other, end, 10).next().events()).isEmpty();
         }
@@ -238,7 +238,7 @@ final class PostgresFeedTest {
         server.execute("UPDATE " + schema + ".event SET record = 'TWO' WHERE revision = 2");
         for (var max : List.of(1, 100)) {
             var reader = FeedReader.from(store, "", max);
-            reader.readUntil(PATIENCE, () -> reader.events() == 3);
+            reader.readUntil(TIMEOUT, () -> reader.events() == 3);
             assertThat(reader.revisions("a")).containsExactly(1L, 3L);
             assertThat(reader.damaged())
                     .singleElement()
@@ -255,7 +255,7 @@ final class PostgresFeedTest {
         var reader = new FeedReader(store, Slices.ALL, "one", "", 10);
         assertThat(reader.next().isLast()).isFalse();
         assertThat(reader.events()).isZero();
-        reader.readUntil(PATIENCE, () -> reader.events() == 1);
+        reader.readUntil(TIMEOUT, () -> reader.events() == 1);
         assertThat(reader.next().isLast()).isTrue();
     }
 
@@ -271,7 +271,7 @@ final class PostgresFeedTest {
     @Test
     void the_feed_of_a_restored_dump_starts_again_after_a_migration() throws Exception {
         try (var another = Stores.startNew()) {
-            var busy = person();
+            var busy = foreignConnection();
             for (var n = 0; n < 1_000; n++) {
                 execute(busy, "SELECT pg_current_xact_id()");
                 busy.commit();
@@ -294,19 +294,19 @@ final class PostgresFeedTest {
                         .isInstanceOf(LostCursor.class)
                         .hasMessageContaining("another server");
                 var reader = FeedReader.from(restored, "", 1);
-                reader.readUntil(PATIENCE, () -> reader.events() == 5);
+                reader.readUntil(TIMEOUT, () -> reader.events() == 5);
                 assertThat(reader.revisions("a")).containsExactly(1L, 2L, 3L, 4L);
             }
         }
     }
 
     /** Opens a transaction like a person who works with the tables directly. */
-    private Connection person() throws SQLException {
-        var person = server.connect();
-        people.add(person);
-        person.setSchema(schema);
-        person.setAutoCommit(false);
-        return person;
+    private Connection foreignConnection() throws SQLException {
+        var foreignConnection = server.connect();
+        foreignConnections.add(foreignConnection);
+        foreignConnection.setSchema(schema);
+        foreignConnection.setAutoCommit(false);
+        return foreignConnection;
     }
 
     private String ask(String sql) throws SQLException {

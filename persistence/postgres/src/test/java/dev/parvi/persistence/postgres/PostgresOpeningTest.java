@@ -119,7 +119,7 @@ final class PostgresOpeningTest {
 
     @Test
     void a_missing_server_is_reported_in_one_sentence() throws IOException {
-        // Bound and not listening, so that nobody else gets the port.
+        // Bound and not listening, so that no other process gets the port.
         try (var socket = new Socket()) {
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             var url = "postgres://127.0.0.1:" + socket.getLocalPort() + "/parvi";

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 /** Tests failures of the server: acknowledged events exist exactly once, rejected ones do not exist, and the store recovers. */
 final class PostgresOutageIT {
     private static final int CALLERS = 24;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final String[] IMPATIENT = {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String[] SHORT_TIMEOUTS = {
         "postgres.connect-timeout = 1s", "postgres.statement-timeout = 1s", "postgres.outcome-timeout = 1s"
     };
 
@@ -46,7 +46,7 @@ final class PostgresOutageIT {
     void open() {
         server.kill();
         server.start();
-        store = Stores.openFresh(server, IMPATIENT);
+        store = Stores.openFresh(server, SHORT_TIMEOUTS);
     }
 
     @AfterEach
@@ -86,8 +86,8 @@ final class PostgresOutageIT {
 
     @Test
     void closed_connections_leave_no_outcome_unresolved() throws Exception {
-        try (var patient = Stores.openFresh(server, "postgres.outcome-timeout = 50s")) {
-            var load = new AppendLoad(patient, CALLERS);
+        try (var longWaitingStore = Stores.openFresh(server, "postgres.outcome-timeout = 50s")) {
+            var load = new AppendLoad(longWaitingStore, CALLERS);
             load.awaitAcknowledged(100);
             try (var connection = server.connect();
                     var cut = connection.createStatement()) {
@@ -99,8 +99,8 @@ final class PostgresOutageIT {
             }
             load.awaitAcknowledged(CALLERS);
             load.stop();
-            load.verify(new StoreClient(patient));
-            assertThat(load.unknown()).as("every doubt was cleared up").isZero();
+            load.verify(new StoreClient(longWaitingStore));
+            assertThat(load.unknown()).as("all outcomes were resolved").isZero();
         }
     }
 
@@ -109,7 +109,7 @@ final class PostgresOutageIT {
         var client = new StoreClient(store);
         client.append("a", 0, "w", "one");
         server.kill();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> StoreClient.failureOf(store.append(StoreClient.appendOf("a", 1, "w", "two")))
                         instanceof NotServing);
         var begin = System.nanoTime();
@@ -121,9 +121,9 @@ final class PostgresOutageIT {
         }
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(50));
         server.start();
-        assertThat(await().atMost(PATIENCE).ignoreExceptions().until(() -> client.head("a"), answered -> true))
+        assertThat(await().atMost(TIMEOUT).ignoreExceptions().until(() -> client.head("a"), answered -> true))
                 .isEqualTo(1);
-        assertThat(await().atMost(PATIENCE)
+        assertThat(await().atMost(TIMEOUT)
                         .ignoreExceptions()
                         .until(() -> client.append("a", 1, "w", "two"), answered -> true))
                 .isEqualTo(new Appended(2));
@@ -136,12 +136,12 @@ final class PostgresOutageIT {
         server.start("-c", "synchronous_standby_names=nobody");
         var client = new StoreClient(store);
         // The store may first have to detect that its connections to the killed server are closed.
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> StoreClient.failureOf(store.append(StoreClient.appendOf("a", 0, "w", "one")))
                         instanceof OutcomeUnknown);
         server.kill();
         server.start();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> client.append("a", 0, "w", "one"), new Appended(1)::equals);
         assertThat(client.records("a")).containsExactly("one");

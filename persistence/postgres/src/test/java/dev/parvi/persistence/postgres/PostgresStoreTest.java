@@ -266,7 +266,7 @@ final class PostgresStoreTest extends EventStoreConformance {
         await().atMost(Duration.ofSeconds(60)).until(() -> connectionsOf("leaver") == 0);
     }
 
-    /** For a user whose connections can be told from those of other tests. */
+    /** Uses a separate user, whose connections can be distinguished from those of other tests. */
     private Config configOf(String user) throws SQLException {
         server.execute("CREATE ROLE " + user + " SUPERUSER LOGIN PASSWORD '" + PostgresServer.PASSWORD + "'");
         return Stores.configAt(server.url().replace(PostgresServer.USER + "@", user + "@"), user);

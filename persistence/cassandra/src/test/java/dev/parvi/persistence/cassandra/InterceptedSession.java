@@ -8,20 +8,20 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Sessions that do something else than they are told. */
-final class BentSession {
-    private BentSession() {}
+/** Creates sessions that intercept calls, to inject faults. */
+final class InterceptedSession {
+    private InterceptedSession() {}
 
-    /** Hands over all requests of a store that is open; to pass one on is up to who gets it. */
-    static CqlSession sending(CqlSession real, Function<Statement<?>, CompletionStage<AsyncResultSet>> way) {
-        return calling(real, "executeAsync", request -> way.apply((Statement<?>) request));
+    /** Passes all requests of an open store to an interceptor, which decides whether to forward them. */
+    static CqlSession sending(CqlSession real, Function<Statement<?>, CompletionStage<AsyncResultSet>> interceptor) {
+        return calling(real, "executeAsync", request -> interceptor.apply((Statement<?>) request));
     }
 
-    /** The same for calls of a method with one argument. */
-    static CqlSession calling(CqlSession real, String name, Function<Object, Object> way) {
+    /** Intercepts the calls of a method with one argument. */
+    static CqlSession calling(CqlSession real, String name, Function<Object, Object> interceptor) {
         return (CqlSession) Proxy.newProxyInstance(
                 CqlSession.class.getClassLoader(), new Class<?>[] {CqlSession.class}, (self, method, arguments) -> {
-                    if (method.getName().equals(name) && arguments.length == 1) return way.apply(arguments[0]);
+                    if (method.getName().equals(name) && arguments.length == 1) return interceptor.apply(arguments[0]);
                     try {
                         return method.invoke(real, arguments);
                     } catch (InvocationTargetException failure) {

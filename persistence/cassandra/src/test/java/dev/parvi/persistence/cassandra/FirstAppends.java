@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * First appends to entities that nobody has touched, a few at a time, whether the last ones were answered or not: as callers from
- * outside come. Each needs a look at the ring before it can be sent.
+ * Sends first appends to new entities, a few at a time, without waiting for earlier responses, as external callers do.
+ * Each needs a read from the cluster before it can be sent.
  */
-final class Newcomers extends Thread {
+final class FirstAppends extends Thread {
     static final int BURST = 36;
     private static final long PAUSE_MILLIS = 900;
 
@@ -25,7 +25,7 @@ final class Newcomers extends Thread {
     private final List<Arrival> arrivals = new ArrayList<>();
     private volatile boolean isOver;
 
-    Newcomers(EventStore store) {
+    FirstAppends(EventStore store) {
         super("newcomers");
         this.store = store;
     }
@@ -42,7 +42,7 @@ final class Newcomers extends Thread {
         }
     }
 
-    /** Enough of them for the driver to send some to each node, even to one that has been slow to answer others. */
+    /** Enough appends for the driver to send some to each node, even to one that has responded slowly. */
     void arriveTogether() {
         for (var n = 0; n < BURST; n++) arrive().append(store);
     }
@@ -55,7 +55,7 @@ final class Newcomers extends Thread {
         }
     }
 
-    /** No more come; returns when all are answered. */
+    /** Stops sending, and returns when all appends are answered. */
     void end() throws InterruptedException {
         isOver = true;
         join();
@@ -70,7 +70,7 @@ final class Newcomers extends Thread {
         return between(from, Long.MAX_VALUE);
     }
 
-    /** Those that came in this time, on the clock of {@link System#nanoTime}. */
+    /** Returns the appends that started in this period, measured by {@link System#nanoTime}. */
     List<Arrival> between(long from, long to) {
         synchronized (arrivals) {
             return arrivals.stream()
@@ -79,7 +79,7 @@ final class Newcomers extends Thread {
         }
     }
 
-    /** What was acknowledged is there once; what was refused is not there. */
+    /** Verifies that acknowledged events exist once, and refused ones do not exist. */
     void verify() {
         var client = new StoreClient(store);
         for (var arrival : all()) {
@@ -91,7 +91,7 @@ final class Newcomers extends Thread {
         }
     }
 
-    /** One of them, and how it went. */
+    /** One append and its result. */
     static final class Arrival {
         private final String entity;
         private final long at;
@@ -113,7 +113,7 @@ final class Newcomers extends Thread {
             answered.complete(Duration.ofNanos(System.nanoTime() - at));
         }
 
-        /** None while it waits. */
+        /** Returns the failure, if any. A pending append has none. */
         Optional<Throwable> failure() {
             return Optional.ofNullable(failure);
         }
@@ -122,14 +122,14 @@ final class Newcomers extends Thread {
             return answered.isDone();
         }
 
-        /** Until it was answered, which must have been. */
-        Duration patience() {
+        /** Returns the time until the response. The append must have been answered. */
+        Duration latency() {
             return answered.join();
         }
 
         @Override
         public String toString() {
-            return entity + (isAnswered() ? " after " + patience() + ": " + failure : " waits");
+            return entity + (isAnswered() ? " after " + latency() + ": " + failure : " waits");
         }
     }
 }
