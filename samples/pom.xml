@@ -26,7 +26,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- Else nodes that are healthy and slow are removed from their cluster on a busy machine. -->
+            <!-- Otherwise healthy but slow nodes are removed from their cluster on a busy machine. -->
             <PARVI_NODE_OVERLAY>test</PARVI_NODE_OVERLAY>
           </environmentVariables>
         </configuration>

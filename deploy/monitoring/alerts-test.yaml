@@ -300,7 +300,7 @@ tests:
               summary: 'The heap of a is full'
               description: 'Garbage collection slows the node down, and it will run out of memory. Reduce parvi.sharding.live-entities-max or increase the heap.'
               runbook: docs/runbook.md#parviheapfull
-  - name: a cluster that is well
+  - name: a healthy cluster
     interval: 1m
     input_series:
       - series: 'up{job="parvi",instance="a"}'

@@ -22,49 +22,49 @@ public final class Caller implements Function<String, List<String>> {
     public List<String> apply(String url) {
         var client = new ApiClient();
         client.updateBaseUri(url);
-        var told = new ArrayList<String>();
+        var results = new ArrayList<String>();
         try {
-            useAccount(client, told);
-            useRoom(client, told);
-            useDriver(client, told);
+            useAccount(client, results);
+            useRoom(client, results);
+            useDriver(client, results);
         } catch (Exception failure) {
-            throw new IllegalStateException("after " + told, failure);
+            throw new IllegalStateException("after " + results, failure);
         }
-        return told;
+        return results;
     }
 
-    private static void useAccount(ApiClient client, List<String> told) throws Exception {
+    private static void useAccount(ApiClient client, List<String> results) throws Exception {
         var accounts = new AccountApi(client);
         var forty = new BankV1DepositRequest().amount("40");
-        told.add("deposit " + accounts.accountDeposit("alice", "k1", null, null, null, forty).getBalance());
-        told.add("retry " + accounts.accountDeposit("alice", "k1", null, null, null, forty).getBalance());
-        told.add("balance " + accounts.account("alice", null, null, null, null).getBalance());
+        results.add("deposit " + accounts.accountDeposit("alice", "k1", null, null, null, forty).getBalance());
+        results.add("retry " + accounts.accountDeposit("alice", "k1", null, null, null, forty).getBalance());
+        results.add("balance " + accounts.account("alice", null, null, null, null).getBalance());
         var outcome = accounts.accountCommandsKey("alice", "k1", null);
-        told.add("outcome " + outcome.getMethod() + " of " + outcome.getReply().getBalance());
+        results.add("outcome " + outcome.getMethod() + " of " + outcome.getReply().getBalance());
         var event = accounts.accountEvents("alice", 0, false, 10, null, null).getEvents().get(0);
-        told.add("event " + event.getEvent().getDeposited().getAmount());
+        results.add("event " + event.getEvent().getDeposited().getAmount());
         try {
             accounts.accountWithdraw(
                     "alice", null, null, null, null, new BankV1WithdrawRequest().amount("41"));
-            told.add("withdrawn");
+            results.add("withdrawn");
         } catch (ApiException refused) {
             var problem = client.getObjectMapper().readValue(refused.getResponseBody(), ParviHttpProblem.class);
-            told.add("refused " + refused.getCode() + " " + problem.getCode().getValue());
+            results.add("refused " + refused.getCode() + " " + problem.getCode().getValue());
         }
     }
 
-    private static void useRoom(ApiClient client, List<String> told) throws Exception {
+    private static void useRoom(ApiClient client, List<String> results) throws Exception {
         var free = new RoomApi(client).roomAvailability("r1", null, null, null, null, "2026-06-30", 2);
-        told.add("free " + free.getNights());
+        results.add("free " + free.getNights());
     }
 
-    private static void useDriver(ApiClient client, List<String> told) throws Exception {
+    private static void useDriver(ApiClient client, List<String> results) throws Exception {
         var position = new RidesV1Position()
                 .latitude(new RidesV1PositionLatitude(BigDecimal.valueOf(61.5)))
                 .longitude(new RidesV1PositionLongitude(BigDecimal.valueOf(-23.8)))
                 .sequence("1");
         var moved = new DriverApi(client)
                 .driverMove("d1", null, null, null, null, new RidesV1MoveRequest().position(position));
-        told.add("at " + moved.getPosition().getLatitude().getActualInstance());
+        results.add("at " + moved.getPosition().getLatitude().getActualInstance());
     }
 }

@@ -36,7 +36,7 @@ public final class Chart {
     }
 
     /** Returns the messages of {@code helm lint --strict}, or an empty string. */
-    String complaints() {
+    String lintMessages() {
         var result = new Helm(chart()).lint().strict().call();
         return result.isFailed() ? String.join("\n", result.getMessages()) : "";
     }
@@ -66,7 +66,10 @@ public final class Chart {
         return command.call();
     }
 
-    /** Returns what {@code helm install} prints for the size "small". The chart must accept any version of Kubernetes, because none is asked. */
+    /**
+     * Returns what {@code helm install} prints for the size "small". The chart must accept any version of Kubernetes,
+     * because no cluster is contacted.
+     */
     String notes(Map<String, ?> more) {
         var command = new Helm(chart())
                 .install()

@@ -67,7 +67,7 @@ public final class Dashboards {
     }
 
     private static Dashboard entities() {
-        return Dashboard.of("parvi-entities", "Parvi: entities", requests(), lives(), ends(), consumers());
+        return Dashboard.of("parvi-entities", "Parvi: entities", requests(), liveEntities(), stoppedEntities(), consumers());
     }
 
     private static List<Panel> requests() {
@@ -97,7 +97,7 @@ public final class Dashboards {
                                 "p99 {{type}} {{stage}}")));
     }
 
-    private static List<Panel> lives() {
+    private static List<Panel> liveEntities() {
         return List.of(
                 Panel.of(
                         "Entities in memory",
@@ -116,7 +116,7 @@ public final class Dashboards {
                         Query.quantile(0.99, "parvi_entity_recovery_duration_seconds", "", "type", "p99 {{type}}")));
     }
 
-    private static List<Panel> ends() {
+    private static List<Panel> stoppedEntities() {
         return List.of(
                 Panel.of(
                         "Entities removed from memory",

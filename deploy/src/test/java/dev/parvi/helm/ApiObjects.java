@@ -36,7 +36,7 @@ final class ApiObjects {
             "rbac.authorization.k8s.io/v1 RoleBinding", RoleBinding.class);
 
     /** The kinds of the Prometheus operator, which are not part of the Kubernetes classes. */
-    private static final String STRANGERS = "monitoring.coreos.com/v1 ";
+    private static final String PROMETHEUS_KINDS = "monitoring.coreos.com/v1 ";
 
     private ApiObjects() {}
 
@@ -50,9 +50,9 @@ final class ApiObjects {
     static List<String> unknownFields(JsonNode object) throws IOException {
         var kind =
                 object.get("apiVersion").textValue() + " " + object.get("kind").textValue();
-        if (kind.startsWith(STRANGERS)) return List.of();
+        if (kind.startsWith(PROMETHEUS_KINDS)) return List.of();
         var type = KINDS.get(kind);
-        if (type == null) throw new AssertionError("who is " + kind + "?");
+        if (type == null) throw new AssertionError("unexpected kind: " + kind);
         var found = new ArrayList<String>();
         collect(YAML.treeToValue(object, type), object.get("kind").textValue(), found);
         return found;

@@ -25,7 +25,7 @@ class ChartTest {
 
     @Test
     void helm_lint_reports_no_errors() {
-        assertThat(CHART.complaints()).isEmpty();
+        assertThat(CHART.lintMessages()).isEmpty();
     }
 
     @ParameterizedTest
@@ -346,7 +346,7 @@ class ChartTest {
     }
 
     @Test
-    void ports_are_open_until_values_say_how_to_sign_in(@TempDir Path folder) throws IOException {
+    void ports_are_open_until_sign_in_is_configured(@TempDir Path folder) throws IOException {
         assertThat(security(Map.of())).containsOnly("clients = \"open\"", "operators = \"open\"");
         var provider = Map.of("signIn.issuer", "https://id.example.org/realms/shop", "signIn.audience[0]", "parvi");
         assertThat(security(provider))

@@ -56,14 +56,14 @@ class TerraformTest {
 
     @Test
     void each_variable_has_a_type_and_a_description() throws IOException {
-        assertThat(untold("variable \"a\" {}\nvariable \"b\" {\n  type = string\n}\noutput \"c\" {\n  value = 1\n}\n"))
+        assertThat(undocumented("variable \"a\" {}\nvariable \"b\" {\n  type = string\n}\noutput \"c\" {\n  value = 1\n}\n"))
                 .containsExactly("a", "b", "c");
         for (var module : List.of(MODULE, EXAMPLE))
             for (var file : List.of("variables.tf", "outputs.tf"))
-                assertThat(untold(Files.readString(module.resolve(file)))).isEmpty();
+                assertThat(undocumented(Files.readString(module.resolve(file)))).isEmpty();
     }
 
-    private static List<String> untold(String declarations) {
+    private static List<String> undocumented(String declarations) {
         var found = DECLARATION.matcher(declarations).results().toList();
         assertThat(found).isNotEmpty();
         return found.stream()
@@ -152,7 +152,7 @@ class TerraformTest {
             sign_in  = { issuer = "https://id" }   | sign_in.audience must not be empty
             image    = { repository = "parvi:1" }  | image.repository must be a name without a tag
             """)
-    void an_invalid_value_is_rejected_with_a_sentence(String argument, String sentence) throws IOException {
+    void an_invalid_value_is_rejected_with_a_clear_message(String argument, String sentence) throws IOException {
         var image = argument.startsWith("image") ? "" : "image = { repository = \"parvi\" }\n";
         assertThat(apply(call(image + argument + "\n")).replaceAll("[\\s│]+", " "))
                 .contains(sentence);
@@ -241,8 +241,8 @@ class TerraformTest {
         } catch (IOException missing) {
             return Assumptions.abort("skipped, not passed: it needs terraform. " + missing.getMessage());
         }
-        var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        var printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.onExit().join();
-        return said;
+        return printed;
     }
 }

@@ -22,18 +22,18 @@ class ImageCommandTest {
 
     @Test
     void an_invalid_jdk_is_reported() {
-        assertThat(said("--jdk", checkout.toString())).isEqualTo("There is no JDK 25 or newer in " + checkout + ".");
+        assertThat(printed("--jdk", checkout.toString())).isEqualTo("There is no JDK 25 or newer in " + checkout + ".");
     }
 
     @Test
     void an_invalid_image_name_is_rejected_before_the_build() {
-        assertThat(said("--name", "My Image")).isEqualTo("\"My Image\" is not a valid image name.");
+        assertThat(printed("--name", "My Image")).isEqualTo("\"My Image\" is not a valid image name.");
     }
 
     @Test
     void a_missing_build_is_reported_with_the_command_to_run() throws IOException {
         Files.delete(checkout.resolve("runtime/distribution/target/distribution/parvi-1.0"));
-        assertThat(said()).startsWith("There is no distribution in ").endsWith(": build it with deploy/image/build.");
+        assertThat(printed()).startsWith("There is no distribution in ").endsWith(": build it with deploy/image/build.");
     }
 
     @Test
@@ -44,7 +44,7 @@ class ImageCommandTest {
                         "USER " + ImageFile.USER + ":" + ImageFile.USER);
     }
 
-    private String said(String... arguments) {
+    private String printed(String... arguments) {
         var errors = new StringWriter();
         var exit = ImageCommand.in(checkout).setErr(new PrintWriter(errors)).execute(arguments);
         assertThat(exit).isEqualTo(1);

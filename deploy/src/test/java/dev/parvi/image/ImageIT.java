@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 final class ImageIT {
     private static final Path CHECKOUT = Path.of("..");
-    /** The one that {@code parvi new} writes. */
+    /** The Dockerfile that {@code parvi new} creates. */
     private static final Path DOCKERFILE =
             CHECKOUT.resolve("runtime/command/src/main/resources/dev/parvi/runtime/command/project/Dockerfile");
 
@@ -44,7 +44,7 @@ final class ImageIT {
     }
 
     @Test
-    void it_is_small() throws IOException {
+    void the_image_is_small() throws IOException {
         assertThat(Files.size(IMAGE)).isLessThan(SIZE_MAX);
     }
 

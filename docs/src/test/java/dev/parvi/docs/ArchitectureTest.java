@@ -137,13 +137,13 @@ class ArchitectureTest {
                         DependencyRules.noJavaSerialization(),
                         "package dev.parvi.http; record A(int a) implements java.io.Serializable {}"),
                 control(
-                        "a writer of objects",
+                        "a use of Java serialization",
                         DependencyRules.noJavaSerialization(),
                         "package dev.parvi.http; class A { void a(java.io.ObjectOutputStream o) throws Exception {"
                                 + " o.writeObject(1); } }"),
-                control("a printer", DependencyRules.onlyCommandsPrint(), statement("System.out.println()")),
+                control("a print to the terminal", DependencyRules.onlyCommandsPrint(), statement("System.out.println()")),
                 control(
-                        "a printer of traces",
+                        "a printed stack trace",
                         DependencyRules.onlyCommandsPrint(),
                         statement("new Error().printStackTrace()")),
                 control(

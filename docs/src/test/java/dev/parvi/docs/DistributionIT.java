@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the distribution outside the checkout, through a symbolic link, in a folder with spaces. If the tests run as root, it is another
- * user's command, who cannot write to that folder.
+ * Runs the distribution outside the checkout, through a symbolic link, in a folder with spaces. If the tests run as
+ * root, the command runs as another user, who cannot write to that folder.
  */
 class DistributionIT {
     private static final Pattern ADDRESS = Pattern.compile("Ready at (http://[^,]+),");

@@ -42,7 +42,7 @@ class FirstServiceDocTest {
 
     @Tag("long")
     @Test
-    void a_new_project_serves_what_its_author_saves(@TempDir Path folder) throws Exception {
+    void a_new_project_reloads_saved_changes(@TempDir Path folder) throws Exception {
         var output = folder.resolve("output.txt");
         var maven = maven(folder, output, "test", "exec:java", "-Dparvi.arguments=dev --port 0 --management-port 0")
                 .start();

@@ -3,7 +3,7 @@ package dev.parvi.docs;
 import java.net.URI;
 import javax.tools.SimpleJavaFileObject;
 
-/** A Java source in memory, as the compiler wants it. */
+/** An in-memory Java source for the compiler. */
 final class JavaText extends SimpleJavaFileObject {
     private final String text;
 

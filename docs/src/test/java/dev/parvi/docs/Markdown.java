@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What a page promises and a test can hold it to: its links, its commands and its snippets. */
+/** The testable parts of a page: its links, commands and snippets. */
 record Markdown(SourceFile source) {
     private static final Pattern BLOCK = Pattern.compile(
             "(?:<!-- from (?<origin>\\S+) -->\\n)?^```(?<language>\\w*)\\n(?<text>[\\s\\S]*?)^```$", Pattern.MULTILINE);
@@ -22,7 +22,7 @@ record Markdown(SourceFile source) {
      */
     record Block(String language, String origin, int line, String text) {}
 
-    /** What somebody types, and the lines that the page shows below it. */
+    /** A command and the output that the page shows below it. */
     record Command(String text, List<String> shown) {}
 
     List<Block> blocks() {
@@ -49,29 +49,29 @@ record Markdown(SourceFile source) {
         return commands;
     }
 
-    /** Links into the repository that lead nowhere. */
+    /** Returns the broken links into the repository. */
     List<String> deadLinks(Repository repository) {
         var prose = BLOCK.matcher(source.text()).replaceAll("");
         return LINK.matcher(prose)
                 .results()
                 .map(found -> found.group(1))
                 .filter(target -> !target.matches("\\w+:.*"))
-                .filter(target -> !leadsSomewhere(target, repository))
+                .filter(target -> !hasTarget(target, repository))
                 .toList();
     }
 
-    /** Snippets, by line, that do not stand in the file that they are said to be from. */
+    /** Returns the lines of the snippets that their source file does not contain. */
     List<String> strayBlocks(Repository repository) {
         return blocks().stream()
                 .filter(block -> !block.origin().isEmpty())
                 .filter(block -> !repository.has(block.origin())
-                        || !standsIn(
+                        || !isContainedIn(
                                 block.text(), repository.file(block.origin()).text()))
                 .map(block -> source.path() + ":" + block.line() + " is not in " + block.origin())
                 .toList();
     }
 
-    private boolean leadsSomewhere(String target, Repository repository) {
+    private boolean hasTarget(String target, Repository repository) {
         var parts = target.split("#", 2);
         var base = source.path().contains("/") ? source.path().replaceFirst("[^/]*$", "") : "";
         var path = parts[0].isEmpty()
@@ -92,8 +92,8 @@ record Markdown(SourceFile source) {
                 .collect(Collectors.toSet());
     }
 
-    /** A line of three dots leaves something out; indentation is the page's own. */
-    private static boolean standsIn(String snippet, String text) {
+    /** A line of three dots marks an omission. Indentation is ignored. */
+    private static boolean isContainedIn(String snippet, String text) {
         var at = 0;
         var flat = flat(text);
         for (var part : snippet.split("(?m)^\\s*(?://\\s*)?\\.\\.\\.\\s*$", -1)) {

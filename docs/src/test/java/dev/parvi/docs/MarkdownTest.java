@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What {@link ReadmeDocTest} would not notice if it were blind. */
+/** Verifies that the checks of {@link ReadmeDocTest} can fail. */
 class MarkdownTest {
     private static final SourceFile CODE =
             new SourceFile("samples/A.java", "class A {\n    int a() {\n        return 1;\n    }\n\n    int b;\n}\n");
@@ -18,7 +18,7 @@ class MarkdownTest {
     }
 
     @Test
-    void a_link_to_nothing_is_found() {
+    void a_broken_link_is_detected() {
         assertThat(deadLinks("[a](../samples/B.java) [b](#no-title) [c](page.md#no-title) [d](https://example.org/)"))
                 .containsExactly("../samples/B.java", "#no-title", "page.md#no-title");
     }
@@ -29,7 +29,7 @@ class MarkdownTest {
     }
 
     @Test
-    void a_snippet_that_was_changed_or_is_from_nowhere_is_found() {
+    void a_changed_snippet_or_a_missing_source_is_detected() {
         assertThat(strayBlocks("class A {\n  int b;\n")).hasSize(1);
         assertThat(strayBlocks("int b;\n...\nclass A {\n")).hasSize(1);
         assertThat(page("<!-- from samples/B.java -->\n```java\nint b;\n```\n").strayBlocks(repository(CODE)))
@@ -37,7 +37,7 @@ class MarkdownTest {
     }
 
     @Test
-    void a_console_block_is_commands_with_what_they_show() {
+    void a_console_block_is_parsed_into_commands_and_their_output() {
         var page =
                 page("```console\n$ curl -X POST \\\n  here\n{\"a\": 1}\n$ kill -9 1\n```\n\n```sh\nnot this\n```\n");
         assertThat(page.commands())
@@ -47,7 +47,7 @@ class MarkdownTest {
     }
 
     @Test
-    void an_output_shows_lines_in_order_regardless_of_blanks() {
+    void output_is_matched_in_order_regardless_of_whitespace() {
         assertThat(Terminal.shows(
                         "HTTP/1.1 200 OK\r\nETag: \"1\"\r\n\r\n{\"a\":1}", List.of("ETag: \"1\"", "{\"a\": 1}")))
                 .isTrue();

@@ -32,14 +32,14 @@ class PublicApiTest {
     PublicApiTest() throws IOException {}
 
     @Test
-    void what_was_released_is_still_there() throws IOException {
+    void the_released_api_still_exists() throws IOException {
         var current = signatures();
         Files.write(Path.of("target", "public-api.txt"), current);
         assertThat(current).as("public types and members").containsAll(released);
     }
 
     @Test
-    void who_implements_a_released_type_needs_no_new_method() {
+    void implementations_of_released_types_need_no_new_method() {
         var needed = types().filter(type -> !type.isAnnotation() && !type.isSealed())
                 .filter(type -> released.contains(signature(type.toGenericString())))
                 .flatMap(type -> Stream.of(type.getDeclaredMethods()))

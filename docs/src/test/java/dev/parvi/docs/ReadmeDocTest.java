@@ -35,19 +35,19 @@ class ReadmeDocTest {
 
     @ParameterizedTest
     @MethodSource("pages")
-    void every_link_leads_somewhere(String page) {
+    void every_link_has_a_target(String page) {
         assertThat(new Markdown(REPOSITORY.file(page)).deadLinks(REPOSITORY)).isEmpty();
     }
 
     @ParameterizedTest
     @MethodSource("pages")
-    void every_snippet_stands_in_the_file_that_it_names(String page) {
+    void every_snippet_is_part_of_the_file_that_it_names(String page) {
         var stray = new Markdown(REPOSITORY.file(page)).strayBlocks(REPOSITORY);
         assertThat(stray).isEmpty();
     }
 
     @Test
-    void a_node_does_what_the_readme_shows_and_remembers_after_a_kill(@TempDir Path directory) {
+    void a_node_does_what_the_readme_shows_and_keeps_its_state_after_a_kill(@TempDir Path directory) {
         var commands = README.commands().stream()
                 .takeWhile(command -> !isCluster(command))
                 .toList();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The folder that this build builds, and those of its files that are, or would be, under version control. */
+/** The root folder of this build, and those of its files that are, or would be, under version control. */
 record Repository(Path root, List<SourceFile> files) {
 
     static Repository ofThisBuild() {
@@ -37,7 +37,10 @@ record Repository(Path root, List<SourceFile> files) {
                 .orElseThrow(() -> new AssertionError("the repository has no " + path));
     }
 
-    /** Git knows best; someone who builds from an archive has none, and what is built there lies in target and data. */
+    /**
+     * Lists the files with Git if possible. A source archive has no Git repository, so its generated folders, target
+     * and data, are excluded by name.
+     */
     private static Stream<String> paths(Path root) {
         var listed = Shell.run(
                 root, Duration.ofSeconds(30), "git", "ls-files", "-z", "-co", "--exclude-standard", "--", ".");

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a command to its end. */
+/** Runs a command and waits until it ends. */
 final class Shell {
     private Shell() {}
 
-    /** What a command wrote to both of its outputs, and its exit code. */
+    /** The combined standard and error output of a command, and its exit code. */
     record Result(int exitCode, String output) {}
 
     static Result run(Path directory, Duration limit, String... command) {

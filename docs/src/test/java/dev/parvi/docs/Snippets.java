@@ -11,7 +11,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Compiles a few lines of Java, so that a rule can be shown a class that breaks it, in the package where it would. */
+/** Compiles a few lines of Java, so that a rule can be tested with a violating class in the relevant package. */
 final class Snippets {
     private static final Pattern NAME =
             Pattern.compile("package ([\\w.]+);[\\s\\S]*?\\b(?:class|record|interface|enum) (\\w+)");

@@ -14,7 +14,10 @@ record SourceFile(String path, String text) {
         return new SourceFile(path, new String(content, StandardCharsets.UTF_8));
     }
 
-    /** The folder that holds {@code src}, which may lie in another module's; for a file beside the sources, the first folder. */
+    /**
+     * Returns the folder that contains {@code src}, which may be nested in another module. For a file outside the
+     * sources, returns the top-level folder.
+     */
     String module() {
         var sources = path.indexOf("/src/");
         if (sources >= 0) return path.substring(0, sources);
@@ -29,7 +32,7 @@ record SourceFile(String path, String text) {
         return path.contains("/src/main/");
     }
 
-    /** The line, from 1, in which this offset of the text lies. */
+    /** Returns the line number of this offset in the text, starting at 1. */
     int lineAt(int offset) {
         return 1
                 + (int) text.substring(0, offset).chars().filter(c -> c == '\n').count();

@@ -18,11 +18,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Types the commands of a page, one after the other. {@code ./parvi run} and {@code ./parvi cluster} stay in the background, on
- * free ports and in a folder of the test's own; where the page shows a port or a pid, later commands get the real one.
+ * Runs the commands of a page in order. {@code ./parvi run} and {@code ./parvi cluster} run in the background, on free
+ * ports and in a temporary folder. Ports and pids of the page are replaced with the actual ones in later commands.
  */
 final class Terminal implements AutoCloseable {
-    /** What a node says when it serves: of a cluster, on a terminal, in a log. */
+    /** The output of a ready node: in a cluster, on a terminal, or in a log. */
     private static final Pattern NODE =
             Pattern.compile("(?:node \\d+ +pid (\\d+) +|clients +|Ready at )http://[\\w.-]+:(\\d+)");
 
@@ -68,19 +68,19 @@ final class Terminal implements AutoCloseable {
             throw new UncheckedIOException(failure);
         }
         var shown = nodesIn(String.join("\n", command.shown()));
-        var said = awaitNodes(output, shown.size());
+        var printed = awaitNodes(output, shown.size());
         for (var each = 0; each < shown.size(); each++) {
-            ports.put(shown.get(each).port(), said.get(each).port());
-            var pid = said.get(each).pid().isEmpty()
-                    ? lonelyNode()
-                    : said.get(each).pid();
+            ports.put(shown.get(each).port(), printed.get(each).port());
+            var pid = printed.get(each).pid().isEmpty()
+                    ? singleNode()
+                    : printed.get(each).pid();
             pids.put(shown.get(each).pid(), pid);
             nodes.add(Long.valueOf(pid));
         }
     }
 
-    /** A node that is alone does not say its pid; the page sends its reader to jps. */
-    private String lonelyNode() {
+    /** A single node does not print its pid; the page refers to jps. */
+    private String singleNode() {
         var process = started.get(started.size() - 1);
         var javas = Stream.concat(Stream.of(process.toHandle()), process.descendants())
                 .filter(each -> each.info().command().orElse("").endsWith("/java"))
@@ -93,11 +93,11 @@ final class Terminal implements AutoCloseable {
         var process = started.get(started.size() - 1);
         var end = System.nanoTime() + START_LIMIT.toNanos();
         while (true) {
-            var said = read(output);
-            if (nodesIn(said).size() >= count) return nodesIn(said);
-            assertThat(process.isAlive()).as("it ended:\n" + said).isTrue();
+            var printed = read(output);
+            if (nodesIn(printed).size() >= count) return nodesIn(printed);
+            assertThat(process.isAlive()).as("it ended:\n" + printed).isTrue();
             assertThat(System.nanoTime())
-                    .as("no node within " + START_LIMIT + ":\n" + said)
+                    .as("no node within " + START_LIMIT + ":\n" + printed)
                     .isLessThan(end);
             pause();
         }
@@ -120,14 +120,14 @@ final class Terminal implements AutoCloseable {
         }
     }
 
-    /** Never the page's own number: on this machine it may be somebody else's process. */
+    /** Never uses the pid printed in the page, which may belong to an unrelated process on this machine. */
     private String real(String before, String shown) {
         var number = before.startsWith("kill") ? pids.getOrDefault(shown, pids.get("")) : ports.get(shown);
         if (number == null) throw new AssertionError("no node of the page shows " + shown);
         return number;
     }
 
-    /** Whether the output has these lines, in this order, blanks aside. */
+    /** Returns whether the output has these lines in this order, ignoring whitespace. */
     static boolean shows(String output, List<String> lines) {
         var rest = new ArrayList<>(lines);
         for (var line : output.lines().toList())
@@ -165,18 +165,18 @@ final class Terminal implements AutoCloseable {
         }
     }
 
-    /** Ctrl-C on everything that runs; whoever is left after that is killed, and that is a failure. */
+    /** Sends Ctrl-C to all processes. A process that remains is killed and fails the test. */
     @Override
     public void close() {
         started.forEach(Process::destroy);
         var end = System.nanoTime() + STOP_LIMIT.toNanos();
-        while (living().findAny().isPresent() && System.nanoTime() < end) pause();
-        var left = living().toList();
+        while (liveProcesses().findAny().isPresent() && System.nanoTime() < end) pause();
+        var left = liveProcesses().toList();
         left.forEach(ProcessHandle::destroyForcibly);
-        assertThat(left).as("still there " + STOP_LIMIT + " after Ctrl-C").isEmpty();
+        assertThat(left).as("still running " + STOP_LIMIT + " after Ctrl-C").isEmpty();
     }
 
-    private Stream<ProcessHandle> living() {
+    private Stream<ProcessHandle> liveProcesses() {
         var ours = started.stream()
                 .flatMap(process -> Stream.concat(Stream.of(process.toHandle()), process.descendants()));
         var printed = nodes.stream().flatMap(pid -> ProcessHandle.of(pid).stream());

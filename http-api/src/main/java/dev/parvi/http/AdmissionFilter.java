@@ -25,8 +25,8 @@ final class AdmissionFilter {
     }
 
     /** Checks for free capacity before the body is read. */
-    void requireRoom() {
-        admitted(admission::requireRoom);
+    void requireCapacity() {
+        admitted(admission::requireCapacity);
     }
 
     /** Applies the rate limit of the entity to commands. */
@@ -35,22 +35,22 @@ final class AdmissionFilter {
     }
 
     /** Starts a command or a query when a permit is available. */
-    void enter(PendingAnswer answer, Duration patience, Consumer<Permit> begin) {
-        enter(Admission.Work.TIMED, answer, patience, begin);
+    void enter(PendingAnswer answer, Duration maxWait, Consumer<Permit> begin) {
+        enter(Admission.Work.TIMED, answer, maxWait, begin);
     }
 
     /** Starts a request that reads only the store. */
-    void enterLookup(PendingAnswer answer, Duration patience, Runnable begin) {
-        enter(Admission.Work.UNTIMED, answer, patience, place -> begin.run());
+    void enterLookup(PendingAnswer answer, Duration maxWait, Runnable begin) {
+        enter(Admission.Work.UNTIMED, answer, maxWait, permit -> begin.run());
     }
 
-    private void enter(Admission.Work work, PendingAnswer answer, Duration patience, Consumer<Permit> begin) {
+    private void enter(Admission.Work work, PendingAnswer answer, Duration maxWait, Consumer<Permit> begin) {
         admission.enter(
                 work,
-                patience,
-                place -> {
-                    answer.holds(place);
-                    answer.attempt(() -> begin.accept(place));
+                maxWait,
+                permit -> {
+                    answer.holds(permit);
+                    answer.attempt(() -> begin.accept(permit));
                 },
                 refused -> answer.refuse(refusal(refused)));
     }

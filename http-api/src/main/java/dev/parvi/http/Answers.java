@@ -67,11 +67,11 @@ final class Answers {
     private static final HttpHeader TO_EXPLORER = new RawHeader("Location", "docs");
 
     private static final byte[] START =
-            "docs: the entities of this node, to read and to try\nopenapi.json: the same for tools\n"
+            "docs: the API explorer for the entities of this node\nopenapi.json: the OpenAPI document\n"
                     .getBytes(StandardCharsets.UTF_8);
     private static final String UNKNOWN_KEY =
-            "nothing is stored with this key, or no longer. A rejected command stores nothing."
-                    + " If an attempt may still be on its way, send it again with the same key";
+            "nothing is stored with this key, or it is no longer stored. A rejected command stores nothing."
+                    + " If an attempt may still be in progress, send it again with the same key";
     private static final int UNREADABLE_MAX = 20;
     private static final List<HttpHeader> NO_HEADERS = noHeaders();
 
@@ -325,7 +325,7 @@ final class Answers {
 
     /** Returns an internal error, and logs its cause. */
     static HttpResponse internal(Throwable failure) {
-        LOG.error("a request failed inside the edge", failure);
+        LOG.error("a request failed inside the HTTP server", failure);
         return problem(Problem.of(ProblemKind.INTERNAL, "the cause is in the log of this node"));
     }
 
@@ -334,7 +334,7 @@ final class Answers {
         var reason = "the response has " + bytes + " bytes, and parvi.http.answers-bytes-max allows " + bytesMax;
         LOG.warn("a response was not sent: {}", reason);
         return problem(
-                Problem.of(ProblemKind.INTERNAL, reason + "; if it is that of a command, the command took effect"));
+                Problem.of(ProblemKind.INTERNAL, reason + "; if the request was a command, it took effect"));
     }
 
     private static HttpResponse problem(Problem problem, String key) {

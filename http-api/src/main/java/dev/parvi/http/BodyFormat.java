@@ -52,11 +52,11 @@ enum BodyFormat {
             case "application/protobuf" -> PROTOBUF;
             case "application/x-protobuf" -> X_PROTOBUF;
             case "application/x-www-form-urlencoded" -> {
-                if (!startsWithBrace(body)) throw unsupported("a form is only read if it is JSON after all");
+                if (!startsWithBrace(body)) throw unsupported("a form is only read if it contains JSON");
                 yield JSON;
             }
             default -> {
-                if (!mediaType.endsWith("+json")) throw unsupported(Text.shortened(mediaType) + " is not read here");
+                if (!mediaType.endsWith("+json")) throw unsupported(Text.shortened(mediaType) + " is not supported");
                 yield JSON;
             }
         };

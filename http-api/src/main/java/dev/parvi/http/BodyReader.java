@@ -27,10 +27,10 @@ final class BodyReader {
     private final Materializer materializer;
     private final Executor executor;
     private final int bytesMax;
-    private final AdmissionFilter gate;
+    private final AdmissionFilter admissionFilter;
 
-    BodyReader(ActorSystem system, int bytesMax, AdmissionFilter gate) {
-        this.gate = gate;
+    BodyReader(ActorSystem system, int bytesMax, AdmissionFilter admissionFilter) {
+        this.admissionFilter = admissionFilter;
         this.materializer = SystemMaterializer.get(system).materializer();
         this.executor = system.dispatcher();
         this.bytesMax = bytesMax;
@@ -44,12 +44,12 @@ final class BodyReader {
         var entity = request.entity();
         if (entity instanceof HttpEntity.Strict strict) {
             requireAnnouncedSize(strict);
-            answer.holdsBody(Body.whole(gate, strict.data().length()));
+            answer.holdsBody(Body.whole(admissionFilter, strict.data().length()));
             consumer.accept(strict.data().toArrayUnsafe());
             return;
         }
         if (RequestHead.expectsContinue(request)) requireAnnouncedSize(entity);
-        var body = new Body(gate, bytesMax, bytesMax + DISCARDED_BYTES_MAX);
+        var body = new Body(admissionFilter, bytesMax, bytesMax + DISCARDED_BYTES_MAX);
         answer.holdsBody(body);
         read(entity, timeout, body).whenComplete((bytes, failure) -> {
             answer.client().bodyArrived();
@@ -82,7 +82,7 @@ final class BodyReader {
 
     /** Discards the rest of a body, within limits. Always completes normally. */
     CompletableFuture<Boolean> discard(RequestEntity entity) {
-        return read(entity, DISCARD_TIMEOUT, new Body(gate, 0, DISCARDED_BYTES_MAX))
+        return read(entity, DISCARD_TIMEOUT, new Body(admissionFilter, 0, DISCARDED_BYTES_MAX))
                 .handle((body, refusal) -> refusal == null);
     }
 
@@ -100,12 +100,12 @@ final class BodyReader {
         if (cause instanceof Refusal refusal) return refusal;
         if (cause instanceof TimeoutException)
             return Refusal.of(ProblemKind.BODY_TIMEOUT, "the body did not arrive in time");
-        return Refusal.of(ProblemKind.MALFORMED_REQUEST, "the body broke off: " + cause.getMessage());
+        return Refusal.of(ProblemKind.MALFORMED_REQUEST, "the body is incomplete: " + cause.getMessage());
     }
 
     /** The part of a body that has arrived. It belongs to one stream, which calls it from one thread at a time. */
     static final class Body {
-        private final AdmissionFilter gate;
+        private final AdmissionFilter admissionFilter;
         private final long keptMax;
         private final long readMax;
         private ByteArrayOutputStream bytes = new ByteArrayOutputStream(0);
@@ -118,15 +118,15 @@ final class BodyReader {
          * @param keptMax the maximum length of a body that is kept; the bytes of a longer one are discarded
          * @param readMax the length beyond which reading fails
          */
-        Body(AdmissionFilter gate, long keptMax, long readMax) {
-            this.gate = gate;
+        Body(AdmissionFilter admissionFilter, long keptMax, long readMax) {
+            this.admissionFilter = admissionFilter;
             this.keptMax = keptMax;
             this.readMax = readMax;
         }
 
         /** Returns a body that arrived in one piece. */
-        static Body whole(AdmissionFilter gate, long length) {
-            var body = new Body(gate, length, length);
+        static Body whole(AdmissionFilter admissionFilter, long length) {
+            var body = new Body(admissionFilter, length, length);
             body.hold(length);
             return body;
         }
@@ -154,13 +154,13 @@ final class BodyReader {
 
         /** Releases the memory of the body. Repeated calls have no effect. */
         synchronized void forget() {
-            gate.shrinkBody(held);
+            admissionFilter.shrinkBody(held);
             held = 0;
             bytes = new ByteArrayOutputStream(0);
         }
 
         private synchronized void hold(long now) {
-            gate.growBody(held, now);
+            admissionFilter.growBody(held, now);
             held = now;
         }
     }

@@ -66,7 +66,7 @@ final class Cors {
         throw Refusal.ofField(
                 ProblemKind.ORIGIN_NOT_ALLOWED,
                 "Origin",
-                "is not let in; the node lists those that are in parvi.http.cors.allowed-origins");
+                "is not allowed; the allowed origins are set in parvi.http.cors.allowed-origins");
     }
 
     /**

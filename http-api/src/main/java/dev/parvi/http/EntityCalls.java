@@ -20,7 +20,7 @@ final class EntityCalls {
     private final HttpSettings settings;
     private final Answers answers;
     private final InFlight inFlight;
-    private final AdmissionFilter gate;
+    private final AdmissionFilter admissionFilter;
     private final Callers callers;
     private final FreshKeys keys = new FreshKeys();
 
@@ -31,7 +31,7 @@ final class EntityCalls {
             HttpSettings settings,
             Answers answers,
             InFlight inFlight,
-            AdmissionFilter gate,
+            AdmissionFilter admissionFilter,
             Callers callers) {
         this.client = client;
         this.messages = messages;
@@ -39,14 +39,14 @@ final class EntityCalls {
         this.settings = settings;
         this.answers = answers;
         this.inFlight = inFlight;
-        this.gate = gate;
+        this.admissionFilter = admissionFilter;
         this.callers = callers;
     }
 
     /** Processes a request. Throws a {@link Refusal} for faults that are found before the body has arrived. */
     void call(HttpRequest request, Target target, PendingAnswer pending) {
         requireMethod(request, target);
-        requireRoom(target);
+        requireCapacity(target);
         var isRead = Allow.isRead(request);
         var head = RequestHead.of(request, settings);
         var exchange = new Exchange(target, head, isRead, pending);
@@ -69,14 +69,14 @@ final class EntityCalls {
             Function<CommandOutcome.Completed, HttpResponse> shown) {
         pending.countsFor(target.route().metrics());
         var request = messages.empty(target.route(), parameter);
-        requireRoom(target);
+        requireCapacity(target);
         new Exchange(target, head, true, pending).ask(request, shown);
     }
 
     /** If rules apply, only commands that they permit count for the rate of the entity. Otherwise callers without access could use it up. */
-    private void requireRoom(Target target) {
-        gate.requireRoom();
-        if (!settings.isClosed()) gate.requireRate(target);
+    private void requireCapacity(Target target) {
+        admissionFilter.requireCapacity();
+        if (!settings.isClosed()) admissionFilter.requireRate(target);
     }
 
     private static void requireMethod(HttpRequest request, Target target) {
@@ -92,7 +92,7 @@ final class EntityCalls {
                     isDelete
                             ? "a DELETE has no query parameters"
                             : "a " + request.method().value()
-                                    + " has no query parameters here; its fields stand in the body");
+                                    + " has no query parameters here; its fields belong in the body");
     }
 
     /** The state of one request between its headers and its response. */
@@ -132,7 +132,7 @@ final class EntityCalls {
             var method = target.route().method();
             requireNoneMatchOnQuery();
             callers.requireAccess(target.access(), target.id(), request, pending);
-            if (settings.isClosed()) gate.requireRate(target);
+            if (settings.isClosed()) admissionFilter.requireRate(target);
             if (!method.isQuery()) key = head.key().isEmpty() ? keys.next() : head.key();
             var deadlineNanos = startedNanos + head.timeout().toNanos();
             var span = RequestSpan.begin(target.route().type().name(), target.id(), method.name(), head.trace());
@@ -148,16 +148,16 @@ final class EntityCalls {
                     Instant.now().plusNanos(deadlineNanos - inFlight.nanoTime()),
                     pending.caller().id(),
                     span.traceparent());
-            gate.enter(
+            admissionFilter.enter(
                     pending,
                     head.timeout(),
-                    place -> new RetryingAsk(
+                    permit -> new RetryingAsk(
                                     client,
                                     command,
                                     inFlight,
                                     settings.waiting(),
                                     deadlineNanos,
-                                    place::waits,
+                                    permit::waits,
                                     outcome -> answer(outcome, request, shown))
                             .start());
         }

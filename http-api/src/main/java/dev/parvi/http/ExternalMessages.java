@@ -83,7 +83,7 @@ public final class ExternalMessages {
     private MessageShape shape(Message message) {
         var shape = shapes.get(message.getDescriptorForType());
         if (shape != null) return shape;
-        throw new IllegalArgumentException(message.getDescriptorForType().getFullName() + " is of no served type");
+        throw new IllegalArgumentException(message.getDescriptorForType().getFullName() + " does not belong to a served type");
     }
 
     /** The encoding of a message. */

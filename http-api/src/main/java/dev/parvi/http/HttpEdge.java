@@ -68,8 +68,8 @@ public final class HttpEdge {
         var codecs = Codecs.of(types, settings.limits().depthMax(), PublicView::shows);
         var answers = new Answers(codecs);
         var admission = new Admission(settings.admission(), system.dispatcher());
-        var gate = new AdmissionFilter(admission, settings.admission().proxies());
-        var bodies = new BodyReader(system, settings.limits().bodyBytesMax(), gate);
+        var admissionFilter = new AdmissionFilter(admission, settings.admission().proxies());
+        var bodies = new BodyReader(system, settings.limits().bodyBytesMax(), admissionFilter);
         var inFlight = new InFlight(system, admission::sweep);
         var pages = Pages.of(types, settings.toContract());
         var streams = new EventStreams(
@@ -81,10 +81,10 @@ public final class HttpEdge {
         var rules = Rules.of(requestsOf(types), settings.limits().ruleElementsMax());
         var messages = new RequestMessages(codecs, rules, settings.limits());
         var callers = new Callers(signIn, settings, system.dispatcher());
-        var calls = new EntityCalls(client, messages, bodies, settings, answers, inFlight, gate, callers);
+        var calls = new EntityCalls(client, messages, bodies, settings, answers, inFlight, admissionFilter, callers);
         var listReplies = new ListReplies(system, client, messages, settings, answers, inFlight, callers);
-        var lookups = new Lookups(history, streams, calls, listReplies, settings, answers, gate, callers);
-        var handler = new RequestHandler(routes, pages, lookups, calls, bodies, settings, gate, callers);
+        var lookups = new Lookups(history, streams, calls, listReplies, settings, answers, admissionFilter, callers);
+        var handler = new RequestHandler(routes, pages, lookups, calls, bodies, settings, admissionFilter, callers);
         try {
             var listener = Listener.bind(
                     system,
@@ -172,7 +172,7 @@ public final class HttpEdge {
         while (cause.getCause() != null) cause = cause.getCause();
         return new IllegalStateException(
                 "cannot listen on " + settings.host() + ":" + settings.port() + ": " + cause
-                        + ". Free the port, or choose another with parvi.http.port (0 takes a free one)",
+                        + ". Free the port, or choose another with parvi.http.port (0 selects a free one)",
                 failure);
     }
 }

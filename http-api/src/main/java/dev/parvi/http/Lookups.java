@@ -27,7 +27,7 @@ import org.apache.pekko.util.ByteString;
  * lists with replies.
  */
 final class Lookups {
-    private static final NotServing NO_ROOM = new NotServing("this node has no room for another stream");
+    private static final NotServing TOO_MANY_STREAMS = new NotServing("this node has reached its limit of streams");
 
     private static final long STREAM_SECONDS_MAX = 86_400;
 
@@ -37,7 +37,7 @@ final class Lookups {
     private final ListReplies listReplies;
     private final HttpSettings settings;
     private final Answers answers;
-    private final AdmissionFilter gate;
+    private final AdmissionFilter admissionFilter;
     private final Callers callers;
 
     Lookups(
@@ -47,7 +47,7 @@ final class Lookups {
             ListReplies listReplies,
             HttpSettings settings,
             Answers answers,
-            AdmissionFilter gate,
+            AdmissionFilter admissionFilter,
             Callers callers) {
         this.history = history;
         this.streams = streams;
@@ -55,24 +55,24 @@ final class Lookups {
         this.listReplies = listReplies;
         this.settings = settings;
         this.answers = answers;
-        this.gate = gate;
+        this.admissionFilter = admissionFilter;
         this.callers = callers;
     }
 
     /** Processes a request. Throws a {@link Refusal} if the request is invalid. */
-    void tell(HttpRequest request, Look look, PendingAnswer answer) {
-        Allow.requireRead(request, look.sight().words());
-        callers.requireAccess(look.access(), look.id(), null, answer);
+    void handle(HttpRequest request, LookupRequest lookup, PendingAnswer answer) {
+        Allow.requireRead(request, lookup.kind().description());
+        callers.requireAccess(lookup.access(), lookup.id(), null, answer);
         var head = RequestHead.of(request, settings);
-        switch (look.sight()) {
-            case EVENTS -> events(request, look, head, answer);
-            case OUTCOME -> lookUp(head, answer, () -> outcome(request, look));
-            case ENTITIES -> list(request, look, head, answer);
+        switch (lookup.kind()) {
+            case EVENTS -> events(request, lookup, head, answer);
+            case OUTCOME -> lookUp(head, answer, () -> outcome(request, lookup));
+            case ENTITIES -> list(request, lookup, head, answer);
         }
     }
 
     private void lookUp(RequestHead head, PendingAnswer answer, Supplier<CompletableFuture<HttpResponse>> read) {
-        gate.enterLookup(
+        admissionFilter.enterLookup(
                 answer,
                 head.timeout(),
                 () -> read.get()
@@ -87,18 +87,18 @@ final class Lookups {
     }
 
     /** Returns events as a page or as an open stream. */
-    private void events(HttpRequest request, Look look, RequestHead head, PendingAnswer answer) {
+    private void events(HttpRequest request, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
         var query = parameters(
-                () -> HistoryQuery.of(look.type(), look.id(), RequestHead.queryOf(request), head.lastEventId()));
-        if (query.beginsWithSnapshot()) requireSnapshot(look, head);
+                () -> HistoryQuery.of(lookup.type(), lookup.id(), RequestHead.queryOf(request), head.lastEventId()));
+        if (query.beginsWithSnapshot()) requireSnapshot(lookup, head);
         var isStream = head.wantsEventStream() && request.method().value().equals("GET");
         if (!isStream) lookUp(head, answer, () -> streams.page(query).thenApply(Answers::events));
-        else if (query.beginsWithSnapshot()) beginWithSnapshot(query, look, head, answer);
+        else if (query.beginsWithSnapshot()) beginWithSnapshot(query, lookup, head, answer);
         else lookUp(head, answer, () -> begin(query, answer));
     }
 
     private CompletableFuture<HttpResponse> begin(HistoryQuery query, PendingAnswer answer) {
-        if (!streams.hasRoom()) return CompletableFuture.failedFuture(NO_ROOM);
+        if (!streams.hasCapacity()) return CompletableFuture.failedFuture(TOO_MANY_STREAMS);
         return streams.check(query).thenApply(ready -> Answers.stream(untilExpiry(streams.follow(query), answer)));
     }
 
@@ -111,10 +111,10 @@ final class Lookups {
         return events.takeWithin(Duration.ofSeconds(Math.min(seconds, STREAM_SECONDS_MAX)));
     }
 
-    private static void requireSnapshot(Look look, RequestHead head) {
-        if (look.routes().whole() == null)
-            throw noSnapshot(look.type()
-                    + " has no query named Get; ask one of its queries, and then for what is after its ETag");
+    private static void requireSnapshot(LookupRequest lookup, RequestHead head) {
+        if (lookup.routes().whole() == null)
+            throw noSnapshot(lookup.type()
+                    + " has no query named Get; send one of its queries, then request the events after its ETag");
         if (!head.wantsEventStream())
             throw noSnapshot(
                     "is for streams: send Accept: text/event-stream, or GET /{type}/{id}, whose ETag is the revision");
@@ -128,47 +128,47 @@ final class Lookups {
      * Starts a stream with a snapshot. The events after the revision of the snapshot are read from the journal, so none is missed, however
      * late that is.
      */
-    private void beginWithSnapshot(HistoryQuery query, Look look, RequestHead head, PendingAnswer answer) {
-        if (!streams.hasRoom()) {
-            answer.give(Answers.notServing(NO_ROOM, ""));
+    private void beginWithSnapshot(HistoryQuery query, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
+        if (!streams.hasCapacity()) {
+            answer.give(Answers.notServing(TOO_MANY_STREAMS, ""));
             return;
         }
-        var whole = Objects.requireNonNull(look.routes().whole());
-        var target = Target.ofWhole(look.id(), whole, look.routes().allow());
+        var whole = Objects.requireNonNull(lookup.routes().whole());
+        var target = Target.ofWhole(lookup.id(), whole, lookup.routes().allow());
         calls.query(target, HistoryQuery.SNAPSHOT, head, answer, reply -> {
-            if (streams.hasRoom())
+            if (streams.hasCapacity())
                 return Answers.stream(untilExpiry(
                         streams.follow(query, reply.revision(), answers.json(reply, target.route())), answer));
             answer.isCountedAs(ProblemKind.NOT_SERVING.code());
-            return Answers.notServing(NO_ROOM, "");
+            return Answers.notServing(TOO_MANY_STREAMS, "");
         });
     }
 
-    private CompletableFuture<HttpResponse> outcome(HttpRequest request, Look look) {
+    private CompletableFuture<HttpResponse> outcome(HttpRequest request, LookupRequest lookup) {
         if (!RequestHead.queryOf(request).isEmpty())
             throw Refusal.of(ProblemKind.INVALID_PARAMETER, "an outcome has no parameters");
-        return history.outcome(look.type(), look.id(), look.key())
+        return history.outcome(lookup.type(), lookup.id(), lookup.key())
                 .thenApply(found -> found.map(command ->
-                                answers.outcome(command, look.routes().reply(command.method())))
-                        .orElseGet(() -> Answers.unknownKey(look.key())));
+                                answers.outcome(command, lookup.routes().reply(command.method())))
+                        .orElseGet(() -> Answers.unknownKey(lookup.key())));
     }
 
-    private void list(HttpRequest request, Look look, RequestHead head, PendingAnswer answer) {
-        var query = parameters(() -> EntityQuery.of(look.type(), RequestHead.queryOf(request)));
+    private void list(HttpRequest request, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
+        var query = parameters(() -> EntityQuery.of(lookup.type(), RequestHead.queryOf(request)));
         if (query.with().isEmpty()) {
-            lookUp(head, answer, () -> list(look, query).thenApply(Answers::list));
+            lookUp(head, answer, () -> list(lookup, query).thenApply(Answers::list));
             return;
         }
-        var replies = listReplies.of(look.routes().query(query.with(), EntityQuery.WITH), head, answer);
-        lookUp(head, answer, () -> list(look, query).thenCompose(replies::addTo));
+        var replies = listReplies.of(lookup.routes().query(query.with(), EntityQuery.WITH), head, answer);
+        lookUp(head, answer, () -> list(lookup, query).thenCompose(replies::addTo));
     }
 
-    private CompletableFuture<EntityHistory.Listed> list(Look look, EntityQuery query) {
+    private CompletableFuture<EntityHistory.Listed> list(LookupRequest lookup, EntityQuery query) {
         var max = Math.min(query.limit(), settings.streams().pageMax());
         var plan = query.plan();
         return plan == null
-                ? history.entities(look.type(), query.prefix(), query.cursor(), max)
-                : history.list(look.type(), plan, query.cursor(), max);
+                ? history.entities(lookup.type(), query.prefix(), query.cursor(), max)
+                : history.list(lookup.type(), plan, query.cursor(), max);
     }
 
     private static <T> T parameters(Supplier<T> read) {
@@ -190,19 +190,19 @@ final class Lookups {
     }
 
     /** The kinds of data that are read from the store, without an entity. */
-    enum Sight {
+    enum LookupKind {
         EVENTS("a history"),
         OUTCOME("an outcome"),
         ENTITIES("the list of a type");
 
-        private final String words;
+        private final String description;
 
-        Sight(String words) {
-            this.words = words;
+        LookupKind(String description) {
+            this.description = description;
         }
 
-        String words() {
-            return words;
+        String description() {
+            return description;
         }
     }
 
@@ -212,7 +212,7 @@ final class Lookups {
      * @param id the id of the entity, or empty for all entities of the type
      * @param key the idempotency key of the command whose outcome is requested, or empty
      */
-    record Look(Sight sight, TypeRoutes routes, String id, String key) implements Routes.Destination {
+    record LookupRequest(LookupKind kind, TypeRoutes routes, String id, String key) implements Routes.Destination {
         @Override
         public Allow allow() {
             return Allow.READ;
@@ -225,7 +225,7 @@ final class Lookups {
 
         @Override
         public String action() {
-            return "read " + sight.words();
+            return "read " + kind.description();
         }
 
         @Override
@@ -240,7 +240,7 @@ final class Lookups {
 
         @Override
         public void answer(HttpRequest request, EntityCalls calls, Lookups lookups, PendingAnswer answer) {
-            lookups.tell(request, this, answer);
+            lookups.handle(request, this, answer);
         }
 
         EntityType<?, ?> type() {

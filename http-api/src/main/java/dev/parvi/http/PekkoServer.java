@@ -36,8 +36,7 @@ final class PekkoServer {
         var pekko = (ServerSettings) ServerSettings.apply(system);
         var timeouts = pekko.timeouts()
                 // Parvi has its own timeout for each request, which responds with a problem. Zero removes Pekko's
-                // timeout from the
-                // pipeline.
+                // timeout from the pipeline.
                 .withRequestTimeout(scala.concurrent.duration.Duration.Zero());
         return (ServerSettings) pekko.withTimeouts((ServerSettings.Timeouts) timeouts)
                 .withServerHeader(Option.empty())

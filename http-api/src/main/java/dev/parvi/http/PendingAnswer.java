@@ -71,8 +71,8 @@ final class PendingAnswer {
     }
 
     /** Sets the permit that is released with the response. */
-    void holds(Permit place) {
-        permit = place;
+    void holds(Permit acquired) {
+        permit = acquired;
     }
 
     /** Sets the body that is released with the response. */

@@ -42,7 +42,7 @@ record Problem(
     /** Returns a problem with at least one fault. */
     static Problem ofFaults(ProblemKind kind, List<Fault> faults) {
         var more = faults.size() == 1 ? "" : " (and " + (faults.size() - 1) + " more)";
-        return new Problem(kind, faults.get(0).inWords() + more, faults, "", "", "", 0, "");
+        return new Problem(kind, faults.get(0).describe() + more, faults, "", "", "", 0, "");
     }
 
     static Problem notAllowed(String detail, String allow) {
@@ -112,7 +112,7 @@ record Problem(
      * @param rule the id of the violated validation rule, or empty
      */
     record Fault(String field, String rule, String message) {
-        private String inWords() {
+        private String describe() {
             return field.isEmpty() ? message : field + ": " + message;
         }
     }

@@ -14,55 +14,55 @@ import java.util.stream.Stream;
 /** The kinds of problems, each with its HTTP status and whether the same request may be retried. The names are part of the public API. */
 enum ProblemKind {
     MALFORMED_REQUEST(400, "The request is not valid HTTP"),
-    INVALID_PATH(400, "The path cannot be used"),
-    INVALID_ID(400, "The entity id cannot be used"),
+    INVALID_PATH(400, "The path is invalid"),
+    INVALID_ID(400, "The entity id is invalid"),
     INVALID_HEADER(400, "A header is invalid"),
     INVALID_PARAMETER(400, "A query parameter is invalid"),
     INVALID_BODY(400, "The body is invalid"),
     UNAUTHENTICATED(401, "A valid token is needed"),
-    ORIGIN_NOT_ALLOWED(403, "Pages of this origin may not do this"),
+    ORIGIN_NOT_ALLOWED(403, "The origin is not allowed"),
     UNKNOWN_PATH(404, "There is nothing at this path"),
     UNKNOWN_TYPE(404, "There is no such entity type"),
     UNKNOWN_METHOD(404, "The entity type has no such method"),
     UNKNOWN_KEY(404, "Nothing is stored with this key"),
-    METHOD_NOT_ALLOWED(405, "The HTTP method does not fit"),
-    NOT_ACCEPTABLE(406, "The reply cannot be written as asked"),
+    METHOD_NOT_ALLOWED(405, "The HTTP method is not allowed"),
+    NOT_ACCEPTABLE(406, "The reply is not available in an accepted format"),
     BODY_TIMEOUT(408, "The body did not arrive in time", true),
     BODY_TOO_LARGE(413, "The body is too large"),
     URI_TOO_LONG(414, "The request target is too long"),
-    UNSUPPORTED_MEDIA_TYPE(415, "The body is in a format that is not read here"),
+    UNSUPPORTED_MEDIA_TYPE(415, "The media type is not supported"),
     HEADERS_TOO_LARGE(431, "The headers are too large"),
 
     INVALID_ARGUMENT(422, "The entity refused an argument"),
     OUT_OF_RANGE(422, "A value is out of range"),
-    NOT_FOUND(404, "What the command is about does not exist"),
-    ALREADY_EXISTS(409, "It exists already"),
+    NOT_FOUND(404, "The resource does not exist"),
+    ALREADY_EXISTS(409, "The resource already exists"),
     FAILED_PRECONDITION(409, "The entity's state does not allow it"),
     PERMISSION_DENIED(403, "Not permitted"),
-    RESOURCE_EXHAUSTED(429, "A quota is used up"),
+    RESOURCE_EXHAUSTED(429, "A quota is exhausted"),
     REVISION_MISMATCH(412, "The entity is at another revision"),
     KEY_REUSED(422, "The idempotency key was used for another request"),
     UNIMPLEMENTED(501, "The entity's node does not know this method yet", true),
     ENTITY_FAILED(500, "The entity's code failed"),
     QUARANTINED(500, "The entity cannot be rebuilt from its events"),
-    DELETED(410, "The entity was deleted, for good"),
+    DELETED(410, "The entity was permanently deleted"),
 
-    INTERNAL(500, "The edge failed"),
-    NOT_SERVING(503, "Nobody serves the entity right now", true),
-    OVERLOADED(503, "The node has too much to do", true),
+    INTERNAL(500, "Internal server error"),
+    NOT_SERVING(503, "The entity is temporarily unavailable", true),
+    OVERLOADED(503, "The node is overloaded", true),
     TOO_MANY_REQUESTS(429, "Too many requests", true),
     OUTCOME_UNKNOWN(504, "The outcome is unknown", true);
 
     /** Problems that cannot occur for an existing method, because its path and HTTP method are correct. */
-    private static final Set<ProblemKind> ASTRAY =
+    private static final Set<ProblemKind> ROUTING_PROBLEMS =
             EnumSet.of(INVALID_PATH, UNKNOWN_PATH, UNKNOWN_TYPE, UNKNOWN_METHOD, METHOD_NOT_ALLOWED);
 
-    private static final Set<ProblemKind> OF_A_POST = EnumSet.of(BODY_TIMEOUT, BODY_TOO_LARGE, ORIGIN_NOT_ALLOWED);
+    private static final Set<ProblemKind> POST_PROBLEMS = EnumSet.of(BODY_TIMEOUT, BODY_TOO_LARGE, ORIGIN_NOT_ALLOWED);
     /** Problems of commands only, because queries have no idempotency key and store nothing. */
-    private static final Set<ProblemKind> OF_A_COMMAND = EnumSet.of(KEY_REUSED, OUTCOME_UNKNOWN);
+    private static final Set<ProblemKind> COMMAND_PROBLEMS = EnumSet.of(KEY_REUSED, OUTCOME_UNKNOWN);
 
     /** Calls that read only the store, without an entity. */
-    private static final Set<Call> LOOKS = EnumSet.of(Call.HISTORY, Call.OUTCOME);
+    private static final Set<Call> LOOKUPS = EnumSet.of(Call.HISTORY, Call.OUTCOME);
 
     private static final Map<Rejection.Code, ProblemKind> BY_REJECTION = new EnumMap<>(Rejection.Code.class);
 
@@ -110,17 +110,17 @@ enum ProblemKind {
 
     private Set<Call> sentBy(boolean isClosed) {
         if (isClosed && this == PERMISSION_DENIED) return EnumSet.allOf(Call.class);
-        if (ASTRAY.contains(this)) return Set.of();
-        if (OF_A_COMMAND.contains(this)) return Set.of(Call.COMMAND, Call.DELETION);
+        if (ROUTING_PROBLEMS.contains(this)) return Set.of();
+        if (COMMAND_PROBLEMS.contains(this)) return Set.of(Call.COMMAND, Call.DELETION);
         if (this == UNKNOWN_KEY) return Set.of(Call.OUTCOME);
         if (BY_REJECTION.containsValue(this) || this == NOT_ACCEPTABLE) {
-            var calls = EnumSet.complementOf(EnumSet.copyOf(LOOKS));
+            var calls = EnumSet.complementOf(EnumSet.copyOf(LOOKUPS));
             if (isForAuthors() && this != NOT_FOUND || this == NOT_ACCEPTABLE) calls.remove(Call.DELETION);
             // A stream has only one format.
             if (this == NOT_ACCEPTABLE) calls.remove(Call.FOLLOWING);
             return calls;
         }
-        return OF_A_POST.contains(this) ? Set.of(Call.COMMAND, Call.POSTED_QUERY) : EnumSet.allOf(Call.class);
+        return POST_PROBLEMS.contains(this) ? Set.of(Call.COMMAND, Call.POSTED_QUERY) : EnumSet.allOf(Call.class);
     }
 
     /** Returns whether the code of authors can cause this problem. Deletions do not run such code. */

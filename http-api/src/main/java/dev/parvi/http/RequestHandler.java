@@ -18,7 +18,7 @@ import scala.concurrent.Future$;
 final class RequestHandler implements BiFunction<HttpRequest, Client, Future<HttpResponse>> {
     /** Must be a failure of this type: Pekko then responds with a 400 and reads nothing more from the connection. */
     private static final EntityStreamException NOT_ASCII =
-            new EntityStreamException(new ErrorInfo("a header value holds a character that is not ASCII", ""));
+            new EntityStreamException(new ErrorInfo("a header value contains a character that is not ASCII", ""));
 
     /** The retry delay of streams on a leaving node. It is short, because other nodes already serve. */
     private static final long RETRY_ELSEWHERE_MILLIS = 200;
@@ -32,7 +32,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
     private final EntityCalls calls;
     private final BodyReader bodies;
     private final HttpSettings settings;
-    private final AdmissionFilter gate;
+    private final AdmissionFilter admissionFilter;
     private final Callers callers;
     private final Cors cors;
     private final Gzip gzip;
@@ -46,7 +46,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
             EntityCalls calls,
             BodyReader bodies,
             HttpSettings settings,
-            AdmissionFilter gate,
+            AdmissionFilter admissionFilter,
             Callers callers) {
         this.routes = routes;
         this.pages = pages;
@@ -54,7 +54,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
         this.calls = calls;
         this.bodies = bodies;
         this.settings = settings;
-        this.gate = gate;
+        this.admissionFilter = admissionFilter;
         this.callers = callers;
         this.cors = new Cors(settings.cors());
         this.gzip = new Gzip(settings.gzipBytesMin());
@@ -126,7 +126,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
 
     private void begin(HttpRequest request, PendingAnswer answer) {
         callers.recognize(request, answer);
-        gate.requireRate(request, answer);
+        admissionFilter.requireRate(request, answer);
         RequestPath.requireNoDotSegments(RequestHead.rawTarget(request));
         if (Allow.isAsked(request)) {
             whenRead(request, answer, Answers.allowed(Cors.isPreflight(request) ? permitted(request) : allow(request)));

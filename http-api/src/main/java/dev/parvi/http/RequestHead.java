@@ -204,7 +204,7 @@ record RequestHead(
         if (key.equals("\"\"")) return "is empty";
         if (key.length() > lengthMax) return "longer than " + lengthMax + " characters";
         for (var i = 0; i < key.length(); i++)
-            if (key.charAt(i) < ' ' || key.charAt(i) > '~') return "may only hold printable ASCII characters";
+            if (key.charAt(i) < ' ' || key.charAt(i) > '~') return "may only contain printable ASCII characters";
         return "";
     }
 
@@ -281,7 +281,7 @@ record RequestHead(
         private static void requireIdentity(String encoding) {
             if (encoding.isEmpty() || encoding.equalsIgnoreCase("identity")) return;
             throw Refusal.ofField(
-                    ProblemKind.UNSUPPORTED_MEDIA_TYPE, "Content-Encoding", "send the body as it is, not compressed");
+                    ProblemKind.UNSUPPORTED_MEDIA_TYPE, "Content-Encoding", "send the body uncompressed");
         }
 
         RequestHead toHead() {

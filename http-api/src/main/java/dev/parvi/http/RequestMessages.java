@@ -53,7 +53,7 @@ final class RequestMessages {
             throw Refusal.ofField(
                     ProblemKind.INVALID_PARAMETER,
                     parameter,
-                    "asks the query " + route.method().name() + ", which does not take an empty request: "
+                    "calls the query " + route.method().name() + ", which does not accept an empty request: "
                             + refusal.problem().detail());
         }
     }
@@ -65,7 +65,7 @@ final class RequestMessages {
             if (chosen != null && !chosen.binding().hasBody())
                 throw Refusal.of(
                         ProblemKind.INVALID_BODY,
-                        "this path takes no body; its fields stand in the path and the query");
+                        "this path takes no body; its fields belong in the path and the query");
             var field = chosen == null ? null : chosen.binding().bodyField();
             if (format == BodyFormat.JSON) readJson(body, field, target.route(), message);
             else if (field == null) readBinary(body, message);
@@ -111,7 +111,7 @@ final class RequestMessages {
                 throw Refusal.ofField(
                         ProblemKind.INVALID_BODY,
                         name,
-                        "is " + Text.shortened(text) + " in the path, and not so in the body");
+                        "is " + Text.shortened(text) + " in the path, but different in the body");
         }
     }
 

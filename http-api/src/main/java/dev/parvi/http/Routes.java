@@ -5,8 +5,8 @@ import static dev.parvi.protobuf.ReservedPaths.EVENTS;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import dev.parvi.entity.EntityType;
-import dev.parvi.http.Lookups.Look;
-import dev.parvi.http.Lookups.Sight;
+import dev.parvi.http.Lookups.LookupRequest;
+import dev.parvi.http.Lookups.LookupKind;
 import dev.parvi.http.json.MessageShape;
 import dev.parvi.http.json.Text;
 import dev.parvi.http.validation.AccessRule;
@@ -48,7 +48,7 @@ final class Routes {
         var shapes = new IdentityHashMap<Descriptor, MessageShape>();
         for (var type : entityTypes) {
             if (ReservedPaths.TYPES.contains(type.name()))
-                throw new IllegalArgumentException("entity type " + type + " takes a reserved path; name it otherwise");
+                throw new IllegalArgumentException("entity type " + type + " uses a reserved path; rename it");
             if (types.put(type.name(), TypeRoutes.of(type, shapes, limits.ruleElementsMax())) != null)
                 throw new IllegalArgumentException("two entity types are named " + type);
         }
@@ -60,19 +60,19 @@ final class Routes {
 
     private void addPathsOf(TypeRoutes type) {
         var path = "/" + type.type().name();
-        addStandard(Allow.READ, path, (request, found) -> new Look(Sight.ENTITIES, type, "", ""));
+        addStandard(Allow.READ, path, (request, found) -> new LookupRequest(LookupKind.ENTITIES, type, "", ""));
         // Also accepts the methods of /{type}/{id}, so that a DELETE of this path does not delete an entity named
         // "events".
         addStandard(
                 Allow.READ.or(type.allow()),
                 path + "/" + EVENTS,
-                (request, found) -> new Look(Sight.EVENTS, type, "", ""));
+                (request, found) -> new LookupRequest(LookupKind.EVENTS, type, "", ""));
         addStandard(
-                Allow.READ, path + "/*/" + EVENTS, (request, found) -> new Look(Sight.EVENTS, type, id(request), ""));
+                Allow.READ, path + "/*/" + EVENTS, (request, found) -> new LookupRequest(LookupKind.EVENTS, type, id(request), ""));
         addStandard(
                 Allow.READ,
                 path + "/*/" + COMMANDS + "/*",
-                (request, found) -> new Look(Sight.OUTCOME, type, id(request), key(request)));
+                (request, found) -> new LookupRequest(LookupKind.OUTCOME, type, id(request), key(request)));
         addStandard(type.allow(), path + "/*", (request, found) -> whole(type, id(request), request));
         type.methods()
                 .forEach((name, route) -> addStandard(
@@ -104,38 +104,38 @@ final class Routes {
     }
 
     private void addStandard(Allow allow, String path, Resolver resolver) {
-        var words =
+        var description =
                 path.endsWith("**") ? path : path.replaceFirst("\\*", "{id}").replace("*", "{key}");
         var template = PathTemplate.of(path);
-        for (var method : allow.routed()) tree.add(method, template, new Route(method + " " + words, false, resolver));
+        for (var method : allow.routed()) tree.add(method, template, new Route(method + " " + description, false, resolver));
     }
 
     private void addChosen(ChosenPath chosen) {
         var binding = chosen.binding();
-        var words = chosen.route().type() + "." + chosen.route().method().name() + ": " + binding;
+        var description = chosen.route().type() + "." + chosen.route().method().name() + ": " + binding;
         var rival = tree.rival(binding.method(), binding.template());
         if (rival != null && rival.isChosen())
-            throw new IllegalArgumentException("a request may match two paths: " + words + ", and " + rival.words()
-                    + "; give one of them a segment that the other has not");
+            throw new IllegalArgumentException("a request may match two paths: " + description + ", and " + rival.description()
+                    + "; give one of them a segment that the other does not have");
         var victims = tree.victims(binding.method(), binding.template());
         Stream.concat(Stream.ofNullable(rival), victims.stream())
                 .filter(route -> !route.isChosen())
                 .findFirst()
                 .ifPresent(route -> {
                     throw new IllegalArgumentException(
-                            words + " takes " + route.words() + ", which is in use; choose another path");
+                            description + " takes " + route.description() + ", which is in use; choose another path");
                 });
         tree.add(
                 binding.method(),
                 binding.template(),
-                new Route(words, true, (request, found) -> target(chosen, found)));
+                new Route(description, true, (request, found) -> target(chosen, found)));
     }
 
     private Target target(ChosenPath chosen, PathTree.Found<Route> found) {
         try {
             var values = found.values();
             var id = Objects.requireNonNull(values.get(chosen.binding().idVariable()));
-            // In a path with a verb, such as /..:close, these are no dot segments, but the id would be the same.
+            // In a path with a verb, such as /..:close, these are not dot segments, but the id would be the same.
             if (id.equals(".") || id.equals(".."))
                 throw RequestPath.badId("is a dot segment, which proxies may resolve");
             RequestPath.requireId(id, limits);
@@ -193,7 +193,7 @@ final class Routes {
     }
 
     /** The destination of a request. */
-    sealed interface Destination permits Target, Look {
+    sealed interface Destination permits Target, LookupRequest {
         /** Returns the allowed methods of the path. */
         Allow allow();
 
@@ -220,7 +220,7 @@ final class Routes {
     /**
      * An entry of the tree.
      *
-     * @param words the description for error messages
+     * @param description the description for error messages
      */
-    private record Route(String words, boolean isChosen, Resolver resolver) {}
+    private record Route(String description, boolean isChosen, Resolver resolver) {}
 }

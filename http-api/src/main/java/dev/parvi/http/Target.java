@@ -71,7 +71,7 @@ record Target(
                 isShort ? "this path" : kind + route.method().name(),
                 isShort && Allow.isDelete(request)
                         ? "; the .proto of " + route.type()
-                                + " does not say deletable: true in its option (parvi.v1.entity)"
+                                + " does not set deletable: true in its option (parvi.v1.entity)"
                         : "");
     }
 }

@@ -11,7 +11,7 @@ final class TypeAccess {
     private final EntityType<?, ?> type;
     private final AccessOptions options;
     private final int elementsMax;
-    /** What has no rule in a type with rules is refused, because it would show or change what the rules protect. */
+    /** In a type with rules, a request without a rule is refused, because it could read or change protected data. */
     private final AccessRule unset;
 
     TypeAccess(EntityType<?, ?> type, int elementsMax) {
@@ -31,10 +31,10 @@ final class TypeAccess {
         var own = rpc.getOptions().getExtension(OptionsProto.allow);
         if (own.isEmpty())
             return options.getRpcs().isEmpty() ? AccessRule.SIGNED_IN : ofService("rpcs", options.getRpcs(), true);
-        return AccessRule.of(own, "the rpc " + place(rpc), true, rpc.getInputType(), elementsMax);
+        return AccessRule.of(own, "the rpc " + location(rpc), true, rpc.getInputType(), elementsMax);
     }
 
-    private static String place(MethodDescriptor rpc) {
+    private static String location(MethodDescriptor rpc) {
         return rpc.getFullName() + " in " + rpc.getFile().getName();
     }
 
@@ -51,8 +51,8 @@ final class TypeAccess {
     private AccessRule ofService(String field, String expression, boolean hasId) {
         if (expression.isEmpty()) return unset;
         var service = type.service();
-        var place = "the field " + field + " of (parvi.v1.access) of " + service.getFullName() + " in "
+        var location = "the field " + field + " of (parvi.v1.access) of " + service.getFullName() + " in "
                 + service.getFile().getName();
-        return AccessRule.of(expression, place, hasId, null, elementsMax);
+        return AccessRule.of(expression, location, hasId, null, elementsMax);
     }
 }

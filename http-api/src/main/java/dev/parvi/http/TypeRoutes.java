@@ -47,8 +47,8 @@ record TypeRoutes(
         var chosen = new ArrayList<ChosenPath>();
         for (var method : type.methods()) {
             if (ReservedPaths.METHODS.contains(method.path()))
-                throw new IllegalArgumentException("rpc " + method.name() + " of " + type + " takes the reserved path /"
-                        + method.path() + "; name it otherwise");
+                throw new IllegalArgumentException("rpc " + method.name() + " of " + type + " uses the reserved path /"
+                        + method.path() + "; rename it");
             var rpc = type.service().findMethodByName(method.name());
             var fault = CacheControl.faultOf(rpc);
             if (!fault.isEmpty()) throw new IllegalArgumentException("entity type " + type + ": " + fault);

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The access rules of a closed client port: each path for each kind of caller. */
 class AccessIT {
     private static final IdentityProvider PROVIDER = new IdentityProvider();
-    private static final TestEdge EDGE =
-            new TestEdge(PROVIDER.settings(), List.of(WalletEntity.TYPE, type("Safe"), type("Chest")));
+    private static final TestHttpServer SERVER =
+            new TestHttpServer(PROVIDER.settings(), List.of(WalletEntity.TYPE, type("Safe"), type("Chest")));
 
     private static EntityType<WalletState, WalletEvent> type(String service) {
         var descriptor = WalletProto.getDescriptor().findServiceByName(service);
@@ -40,7 +40,7 @@ class AccessIT {
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
         PROVIDER.close();
     }
 
@@ -73,7 +73,7 @@ class AccessIT {
                 "GET /wallet                               | 401 | 200 | 200 | 200 | 200",
                 "GET /wallet/none/none                     | 404 | 404 | 404 | 404 | 404",
             })
-    void each_caller_may_do_what_the_rules_say(
+    void each_caller_has_the_access_that_the_rules_define(
             String line, int anonymous, int owner, int another, int teller, int boss) {
         assertThat(List.of(
                         status(line, ""),
@@ -86,52 +86,52 @@ class AccessIT {
 
     private static int status(String line, String token) {
         var parts = line.split(" ");
-        var request = HttpRequest.newBuilder(EDGE.uri(parts[1]))
+        var request = HttpRequest.newBuilder(SERVER.uri(parts[1]))
                 .method(parts[0], parts.length < 3 ? BodyPublishers.noBody() : BodyPublishers.ofString(parts[2]));
         if (!token.isEmpty()) request.header("Authorization", "Bearer " + token);
-        var before = EDGE.entities.attempts().size();
-        var answer = EDGE.send(request);
+        var before = SERVER.entities.attempts().size();
+        var answer = SERVER.send(request);
         if (answer.statusCode() == 401 || answer.statusCode() == 403) {
             assertThat(answer.headers().firstValue("WWW-Authenticate")).isPresent();
-            assertThat(EDGE.entities.attempts()).as("no entity is asked").hasSize(before);
+            assertThat(SERVER.entities.attempts()).as("no entity is called").hasSize(before);
         }
         return answer.statusCode();
     }
 
     @Test
     void a_reply_in_a_list_needs_the_rule_of_its_query() {
-        EDGE.post("/safe/listed/deposit", "{\"amount\":7}", "Authorization", "Bearer " + PROVIDER.token("listed"));
-        assertThat(EDGE.get("/safe?with=get", "Authorization", "Bearer " + PROVIDER.token("tom", "teller"))
+        SERVER.post("/safe/listed/deposit", "{\"amount\":7}", "Authorization", "Bearer " + PROVIDER.token("listed"));
+        assertThat(SERVER.get("/safe?with=get", "Authorization", "Bearer " + PROVIDER.token("tom", "teller"))
                         .body())
                 .contains("\"reply\":{\"balance\":\"7\"}");
-        var asked = EDGE.entities.attempts().size();
+        var asked = SERVER.entities.attempts().size();
         var answer =
-                EDGE.get("/safe?balance=7&with=get", "Authorization", "Bearer " + PROVIDER.token("lisa", "lister"));
+                SERVER.get("/safe?balance=7&with=get", "Authorization", "Bearer " + PROVIDER.token("lisa", "lister"));
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.body())
                 .contains("\"id\":\"listed\"", "\"code\":\"permission-denied\"")
                 .doesNotContain("reply");
-        assertThat(EDGE.entities.attempts()).hasSize(asked);
+        assertThat(SERVER.entities.attempts()).hasSize(asked);
     }
 
     @Test
     void a_snapshot_in_a_stream_needs_the_rule_of_its_query() {
         var token = "Bearer " + PROVIDER.token("ann", "auditor");
-        assertThat(EDGE.get("/safe/alice/events", "Authorization", token).statusCode())
+        assertThat(SERVER.get("/safe/alice/events", "Authorization", token).statusCode())
                 .isEqualTo(200);
         var answer =
-                EDGE.get("/safe/alice/events?snapshot=true", "Accept", "text/event-stream", "Authorization", token);
+                SERVER.get("/safe/alice/events?snapshot=true", "Accept", "text/event-stream", "Authorization", token);
         assertThat(answer.statusCode()).isEqualTo(403);
     }
 
     @Test
     void refused_commands_do_not_use_up_the_rate_of_an_entity() {
         try (var limited =
-                new TestEdge(PROVIDER.settings() + "parvi.http.rates.entity-max = 0.01", List.of(type("Safe")))) {
-            var stranger = "Bearer " + PROVIDER.token("bob");
+                new TestHttpServer(PROVIDER.settings() + "parvi.http.rates.entity-max = 0.01", List.of(type("Safe")))) {
+            var otherUser = "Bearer " + PROVIDER.token("bob");
             var owner = "Bearer " + PROVIDER.token("alice");
             for (var i = 0; i < 3; i++)
-                assertThat(limited.post("/safe/alice/deposit", "{}", "Authorization", stranger)
+                assertThat(limited.post("/safe/alice/deposit", "{}", "Authorization", otherUser)
                                 .statusCode())
                         .isEqualTo(403);
             assertThat(limited.post("/safe/alice/deposit", "{}", "Authorization", owner)
@@ -144,10 +144,10 @@ class AccessIT {
     }
 
     @Test
-    void the_document_says_which_rpc_needs_no_token() {
-        var read = new OpenAPIV3Parser().readContents(EDGE.get("/openapi.json").body(), null, new ParseOptions());
+    void the_document_marks_rpcs_that_need_no_token() {
+        var read = new OpenAPIV3Parser().readContents(SERVER.get("/openapi.json").body(), null, new ParseOptions());
         assertThat(read.getMessages()).isEmpty();
-        var paths = EDGE.contract.document().path("paths");
+        var paths = SERVER.contract.document().path("paths");
         assertThat(paths.at("/~1safe~1{id}~1show/get/security").isEmpty()).isTrue();
         assertThat(paths.at("/~1safe~1{id}~1get/get/security").isMissingNode()).isTrue();
         assertThat(paths.at("/~1safe~1{id}~1get/get/responses").has("401")).isTrue();
@@ -155,7 +155,7 @@ class AccessIT {
 
     @Test
     void rules_do_not_apply_to_an_open_port() {
-        try (var open = new TestEdge("", List.of(type("Safe")))) {
+        try (var open = new TestHttpServer("", List.of(type("Safe")))) {
             assertThat(open.post("/safe/alice/deposit", "{}").statusCode()).isEqualTo(200);
             assertThat(open.get("/safe/alice/events").statusCode()).isEqualTo(200);
             assertThat(open.contract.document().toString()).doesNotContain("unauthenticated");

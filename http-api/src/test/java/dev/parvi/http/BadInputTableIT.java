@@ -17,12 +17,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every row is a request that must be refused with a problem that names the cause, and must store nothing. */
 class BadInputTableIT {
-    private static final TestEdge EDGE = TestEdge.start();
+    private static final TestHttpServer SERVER = TestHttpServer.start();
     private static final int BODY_MAX = 1 << 20;
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
     }
 
     record Row(String name, byte[] request, int status, String cause) {
@@ -41,12 +41,12 @@ class BadInputTableIT {
         return Stream.of(
                 body("malformed JSON", "{\"amount\": 1", 400, "malformed JSON at line 1"),
                 body("no JSON at all", "amount=1", 400, "malformed JSON"),
-                body("only spaces", "   ", 400, "holds no JSON"),
+                body("only spaces", "   ", 400, "contains no JSON"),
                 body("a comment", "{/*x*/\"amount\": 1}", 400, "malformed JSON"),
                 body("single quotes", "{'amount': 1}", 400, "malformed JSON"),
                 body("a trailing comma", "{\"amount\": 1,}", 400, "malformed JSON"),
                 body("a second value", "{\"amount\": 1} {}", 400, "follows the JSON value"),
-                body("garbage behind", "{\"amount\": 1} x", 400, "malformed JSON"),
+                body("trailing garbage", "{\"amount\": 1} x", 400, "malformed JSON"),
                 body("a list", "[1]", 400, "expected an object, not a list"),
                 body("a string", "\"x\"", 400, "expected an object, not a string"),
                 body("null", "null", 400, "expected an object, not null"),
@@ -54,7 +54,7 @@ class BadInputTableIT {
                         "an unknown field",
                         "{\"amuont\": 1}",
                         400,
-                        "amuont: unknown field; known are amount, items, note"),
+                        "amuont: unknown field; known fields: amount, items, note"),
                 body("a duplicate key", "{\"amount\": 1, \"amount\": 2}", 400, "Duplicate"),
                 body(
                         "two names of one field",
@@ -203,19 +203,19 @@ class BadInputTableIT {
     private static Stream<Row> rules() {
         return Stream.of(
                 body(
-                        "a broken rule",
+                        "a violated rule",
                         at("refuse"),
                         "{\"code\": \"" + "C".repeat(41) + "\"}",
                         400,
                         "\"rule\":\"string.max_len\""),
                 body(
-                        "two broken rules",
+                        "two violated rules",
                         at("refuse"),
                         "{\"code\": \"" + "C".repeat(41) + "\", \"field\": \"a b\"}",
                         400,
                         "code: must be at most 40 characters (and 1 more)"),
                 body(
-                        "a broken rule deep inside",
+                        "a violated rule of a nested message",
                         at("keep"),
                         "{\"nested\": {\"otherName\": \"" + "n".repeat(51) + "\"}}",
                         400,
@@ -237,8 +237,8 @@ class BadInputTableIT {
                 get("a bad escape in a value", show("aString=%zz"), 400, "HEXDIG"),
                 get("a half escape in a value", show("aString=%4"), 400, ""),
                 get("bytes that are not UTF-8", show("aString=%ff"), 400, "aString: is not percent-encoded UTF-8"),
-                get("nested for ever", show("nested.".repeat(70) + "maybe=1"), 400, "deeper than 64"),
-                get("a broken rule", show("otherName=" + "n".repeat(51)), 400, "otherName: must be at most 50"),
+                get("excessive nesting", show("nested.".repeat(70) + "maybe=1"), 400, "deeper than 64"),
+                get("a violated rule", show("otherName=" + "n".repeat(51)), 400, "otherName: must be at most 50"),
                 get("a quote in a time", show("at=%22"), 400, "is not a time"),
                 get("a day that does not exist", show("at=2026-25-12T08:00:00Z"), 400, "at: "),
                 body("a command with parameters", at("deposit") + "?amount=1", "{}", 400, "has no query parameters"));
@@ -249,7 +249,7 @@ class BadInputTableIT {
                 header("If-Match without quotes", "If-Match: 12", 400, "If-Match: expected one revision in quotes"),
                 header("a weak If-Match", "If-Match: W/\"77\"", 412, "expected revision 77"),
                 header("an empty key in quotes", "Idempotency-Key: \"\"", 400, "Idempotency-Key: is empty"),
-                header("an If-Match that is no number", "If-Match: \"x\"", 400, "If-Match"),
+                header("an If-Match that is not a number", "If-Match: \"x\"", 400, "If-Match"),
                 header("an If-Match without digits", "If-Match: \"\"", 400, "If-Match"),
                 header("a huge If-Match", "If-Match: \"99999999999999999999\"", 400, "If-Match"),
                 header("two tags in If-Match", "If-Match: \"1\", \"2\"", 400, "If-Match"),
@@ -270,7 +270,7 @@ class BadInputTableIT {
                         "Idempotency-Key: a\r\nIdempotency-Key: b",
                         400,
                         "Idempotency-Key: sent more than once"),
-                header("a wrong content type", "Content-Type: text/xml", 415, "text/xml is not read here; send one of"),
+                header("a wrong content type", "Content-Type: text/xml", 415, "text/xml is not supported; send one of"),
                 header("a form", "Content-Type: multipart/form-data; boundary=x", 415, "application/json"),
                 post(
                         "a form with fields",
@@ -279,7 +279,7 @@ class BadInputTableIT {
                         415,
                         "a form is only read if",
                         "Content-Type: application/x-www-form-urlencoded"),
-                header("a content type that is none", "Content-Type: ;;;", 415, "ontent"),
+                header("a malformed content type", "Content-Type: ;;;", 415, "ontent"),
                 header("a compressed body", "Content-Encoding: gzip", 415, "Content-Encoding"),
                 header("an Accept that cannot be met", "Accept: text/html", 406, "Accept: replies are written as"),
                 header(
@@ -300,20 +300,20 @@ class BadInputTableIT {
                 get("an unknown method", "/wallet/a/gett", 404, "no method gett; it has break, deposit, get,"),
                 get("events below events", "/wallet/a/events/events", 404, "too deep"),
                 get("a command without its key", "/wallet/a/commands", 404, "no method commands"),
-                get("something behind a key", "/wallet/a/commands/k/x", 404, "too deep"),
+                get("a segment after a key", "/wallet/a/commands/k/x", 404, "too deep"),
                 get("an empty key", "/wallet/a/commands/", 400, "empty segment"),
                 get("a key that is too long", "/wallet/a/commands/" + "k".repeat(257), 400, "key: longer than 256"),
-                get("a key with a line break", "/wallet/a/commands/a%0Ab", 400, "key: may only hold printable"),
-                get("a key that is not ASCII", "/wallet/a/commands/%C3%A9", 400, "key: may only hold printable"),
+                get("a key with a line break", "/wallet/a/commands/a%0Ab", 400, "key: may only contain printable"),
+                get("a key that is not ASCII", "/wallet/a/commands/%C3%A9", 400, "key: may only contain printable"),
                 get("a key of dots", "/wallet/a/commands/%2e%2E", 400, "dot segment"),
                 get("an outcome of a bad id", "/wallet/a%2Fb/commands/k", 400, "id: has a slash"),
                 get("an outcome with parameters", "/wallet/a/commands/k?a=1", 400, "an outcome has no parameters"),
                 get("a list with an unknown parameter", "/wallet?after=1", 400, "WalletState has no field"),
                 get("a list without a limit", "/wallet?limit=0", 400, "limit: must be at least 1"),
-                get("a list from nowhere", "/wallet?cursor=nonsense", 400, "cursor: is none of ours"),
+                get("a list with an invalid cursor", "/wallet?cursor=nonsense", 400, "cursor: is not a valid cursor"),
                 get("a cursor with a null character", "/wallet?cursor=%00", 400, "cursor: contains a character"),
                 get("a prefix that is not UTF-8", "/wallet?prefix=%FF", 400, "prefix: is not percent-encoded"),
-                get("a prefix that is cut", "/wallet?prefix=%2", 400, ""),
+                get("a truncated prefix", "/wallet?prefix=%2", 400, ""),
                 get("too deep", "/wallet/a/get/x", 404, "too deep"),
                 get("a trailing slash", "/wallet/a/", 400, "empty segment"),
                 get("a double slash", "/wallet//a", 400, "empty segment"),
@@ -326,8 +326,8 @@ class BadInputTableIT {
                 get("a null character", "/wallet/a%00b", 400, "id: has a control character"),
                 get("a line break", "/wallet/a%0Ab", 400, "id: has a control character"),
                 get("a C1 control character", "/wallet/%C2%85", 400, "id: has a control character"),
-                get("an escape that is cut", "/wallet/a%2", 400, ""),
-                get("an escape that is none", "/wallet/a%zz", 400, ""),
+                get("a truncated escape", "/wallet/a%2", 400, ""),
+                get("a malformed escape", "/wallet/a%zz", 400, ""),
                 get("an id that is not UTF-8", "/wallet/%ff", 400, "id: is not valid UTF-8"),
                 get("an overlong slash", "/wallet/%c0%af", 400, "id: is not valid UTF-8"),
                 get("an escaped surrogate", "/wallet/%ed%a0%80", 400, "id: is not valid UTF-8"),
@@ -345,9 +345,9 @@ class BadInputTableIT {
                 raw("HEAD on a command", "HEAD " + at("deposit") + " HTTP/1.1\r\nHost: h\r\n\r\n", 405, "Allow: POST"),
                 raw("POST without a method", "POST /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n", 405, "takes GET, HEAD"),
                 raw("PUT", "PUT /wallet/a/deposit HTTP/1.1\r\nHost: h\r\n\r\n", 405, "Allow: POST"),
-                raw("DELETE", "DELETE /wallet/a/get HTTP/1.1\r\nHost: h\r\n\r\n", 405, "DELETE does not fit"),
-                raw("OPTIONS of nothing", "OPTIONS /purse/a/get HTTP/1.1\r\nHost: h\r\n\r\n", 404, "no type purse"),
-                raw("TRACE", "TRACE /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n", 405, "TRACE does not fit"),
+                raw("DELETE", "DELETE /wallet/a/get HTTP/1.1\r\nHost: h\r\n\r\n", 405, "DELETE is not allowed for"),
+                raw("OPTIONS of an unknown type", "OPTIONS /purse/a/get HTTP/1.1\r\nHost: h\r\n\r\n", 404, "no type purse"),
+                raw("TRACE", "TRACE /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n", 405, "TRACE is not allowed for"),
                 raw("CONNECT", "CONNECT h:80 HTTP/1.1\r\nHost: h\r\n\r\n", 400, "CONNECT"),
                 raw("an unknown HTTP method", "BREW /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n", 405, "unknown HTTP method"),
                 raw(
@@ -370,7 +370,7 @@ class BadInputTableIT {
                         400,
                         "Content-Length"),
                 raw(
-                        "a length that is none",
+                        "a malformed length",
                         "POST /wallet/a/deposit HTTP/1.1\r\nHost: h\r\nContent-Length: x\r\n\r\n",
                         400,
                         "Content-Length"),
@@ -384,41 +384,41 @@ class BadInputTableIT {
                         "a bad chunk",
                         "POST /wallet/a/deposit HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n",
                         400,
-                        "body broke off"),
-                raw("a header that is none", "GET /wallet/a HTTP/1.1\r\nHost: h\r\nno colon\r\n\r\n", 400, ""));
+                        "body is incomplete"),
+                raw("a malformed header", "GET /wallet/a HTTP/1.1\r\nHost: h\r\nno colon\r\n\r\n", 400, ""));
     }
 
     @ParameterizedTest
     @MethodSource("rows")
     void is_refused_with_a_problem_that_names_the_cause(Row row) {
-        var before = EDGE.entities.stored();
+        var before = SERVER.entities.stored();
 
-        var answer = EDGE.raw(row.request());
+        var answer = SERVER.raw(row.request());
 
         var isHead = new String(row.request(), StandardCharsets.ISO_8859_1).startsWith("HEAD");
         assertThat(answer).startsWith("HTTP/1.1 " + row.status() + " ");
         assertThat(answer).contains("Content-Type: application/problem+json");
         assertThat(answer.replace("\\\"", "\"")).contains(row.cause());
         if (!isHead) assertThat(answer).contains("\"status\":" + row.status(), "\"type\":\"urn:parvi:problem:");
-        assertThat(EDGE.entities.stored()).isEqualTo(before);
+        assertThat(SERVER.entities.stored()).isEqualTo(before);
     }
 
-    /** The control: without a fault, the same way of sending does store. */
+    /** Control: valid requests that are sent in the same way store events. */
     @Test
     void the_same_requests_without_a_fault_are_stored() {
-        var before = EDGE.entities.stored();
+        var before = SERVER.entities.stored();
 
-        assertThat(EDGE.raw(body("", "{\"amount\": 1, \"note\": \"\", \"items\": [{\"price\": 2}]}", 0, "")
+        assertThat(SERVER.raw(body("", "{\"amount\": 1, \"note\": \"\", \"items\": [{\"price\": 2}]}", 0, "")
                         .request()))
                 .startsWith("HTTP/1.1 200 ");
-        assertThat(EDGE.raw(body("", at("keep"), "{\"nested\":".repeat(60) + "{}" + "}".repeat(60), 0, "")
+        assertThat(SERVER.raw(body("", at("keep"), "{\"nested\":".repeat(60) + "{}" + "}".repeat(60), 0, "")
                         .request()))
                 .startsWith("HTTP/1.1 200 ");
-        assertThat(EDGE.raw(header("", "If-Match: *", 0, "").request())).startsWith("HTTP/1.1 200 ");
-        assertThat(EDGE.raw(chunked("", 10, 0, "").request())).startsWith("HTTP/1.1 200 ");
-        assertThat(EDGE.raw(binary("", new byte[] {0x08, 0x01}, 0, "").request()))
+        assertThat(SERVER.raw(header("", "If-Match: *", 0, "").request())).startsWith("HTTP/1.1 200 ");
+        assertThat(SERVER.raw(chunked("", 10, 0, "").request())).startsWith("HTTP/1.1 200 ");
+        assertThat(SERVER.raw(binary("", new byte[] {0x08, 0x01}, 0, "").request()))
                 .startsWith("HTTP/1.1 200 ");
-        assertThat(EDGE.entities.stored()).isEqualTo(before + 5);
+        assertThat(SERVER.entities.stored()).isEqualTo(before + 5);
     }
 
     /**
@@ -437,14 +437,14 @@ class BadInputTableIT {
                 "Transfer-Encoding: \u00e4\r\nContent-Length: LENGTH"
             })
     void a_byte_that_swallows_a_line_end_smuggles_no_second_request(String headers) {
-        var before = EDGE.entities.stored();
+        var before = SERVER.entities.stored();
         var hidden = "POST /wallet/a/deposit HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n";
 
-        var answer = EDGE.raw("GET /wallet/a HTTP/1.1\r\nHost: h\r\n"
+        var answer = SERVER.raw("GET /wallet/a HTTP/1.1\r\nHost: h\r\n"
                 + headers.replace("LENGTH", Integer.toString(hidden.length())) + "\r\n\r\n" + hidden);
 
         assertThat(answer).containsOnlyOnce("HTTP/1.1 ").startsWith("HTTP/1.1 4");
-        assertThat(EDGE.entities.stored()).isEqualTo(before);
+        assertThat(SERVER.entities.stored()).isEqualTo(before);
     }
 
     private static String at(String method) {

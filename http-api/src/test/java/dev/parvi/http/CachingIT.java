@@ -18,17 +18,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a cache between the entities and their clients is told. */
+/** Tests the headers for caches between the entities and their clients. */
 class CachingIT {
-    private static final TestEdge EDGE = TestEdge.start();
+    private static final TestHttpServer SERVER = TestHttpServer.start();
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
     }
 
     private static HttpResponse<String> head(String path, String... headers) {
-        return EDGE.send(HttpRequest.newBuilder(EDGE.uri(path))
+        return SERVER.send(HttpRequest.newBuilder(SERVER.uri(path))
                 .method("HEAD", BodyPublishers.noBody())
                 .headers(headers));
     }
@@ -47,39 +47,39 @@ class CachingIT {
     }
 
     @Test
-    void a_query_may_be_kept_and_is_asked_for_each_time() {
-        assertThat(caching(EDGE.get("/wallet/a"))).containsExactly("no-cache");
-        assertThat(caching(EDGE.get("/wallet/a/get"))).containsExactly("no-cache");
-        assertThat(caching(EDGE.get("/wallet/a/events"))).containsExactly("no-cache");
-        assertThat(caching(EDGE.get("/wallet"))).containsExactly("no-cache");
+    void a_query_may_be_cached_but_must_be_revalidated() {
+        assertThat(caching(SERVER.get("/wallet/a"))).containsExactly("no-cache");
+        assertThat(caching(SERVER.get("/wallet/a/get"))).containsExactly("no-cache");
+        assertThat(caching(SERVER.get("/wallet/a/events"))).containsExactly("no-cache");
+        assertThat(caching(SERVER.get("/wallet"))).containsExactly("no-cache");
     }
 
     @Test
     void an_author_lets_caches_answer_a_query_for_a_while() {
-        assertThat(caching(EDGE.get("/wallet/a/show"))).containsExactly("public, max-age=5");
-        assertThat(caching(EDGE.post("/wallet/a/show", "{}"))).containsExactly("no-store");
+        assertThat(caching(SERVER.get("/wallet/a/show"))).containsExactly("public, max-age=5");
+        assertThat(caching(SERVER.post("/wallet/a/show", "{}"))).containsExactly("no-store");
     }
 
     @Test
-    void what_a_command_or_a_problem_says_is_not_kept() {
-        assertThat(caching(EDGE.post("/wallet/a/deposit", "{}"))).containsExactly("no-store");
-        assertThat(caching(EDGE.post("/wallet/a/deposit", "{"))).containsExactly("no-store");
-        assertThat(caching(EDGE.get("/wallet/a/fly"))).containsExactly("no-store");
-        assertThat(caching(EDGE.get("/wallet/a/show?x=1"))).containsExactly("no-store");
-        assertThat(caching(EDGE.get("/wallet/a/commands/none"))).containsExactly("no-store");
-        assertThat(EDGE.raw("GET /wallet/" + "i".repeat(9_000) + " HTTP/1.1\r\nHost: h\r\n\r\n"))
+    void responses_to_commands_and_problems_are_not_cached() {
+        assertThat(caching(SERVER.post("/wallet/a/deposit", "{}"))).containsExactly("no-store");
+        assertThat(caching(SERVER.post("/wallet/a/deposit", "{"))).containsExactly("no-store");
+        assertThat(caching(SERVER.get("/wallet/a/fly"))).containsExactly("no-store");
+        assertThat(caching(SERVER.get("/wallet/a/show?x=1"))).containsExactly("no-store");
+        assertThat(caching(SERVER.get("/wallet/a/commands/none"))).containsExactly("no-store");
+        assertThat(SERVER.raw("GET /wallet/" + "i".repeat(9_000) + " HTTP/1.1\r\nHost: h\r\n\r\n"))
                 .startsWith("HTTP/1.1 414")
                 .contains("Cache-Control: no-store");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\"2\"", "W/\"2\"", "\"1\", \"2\"", "\"1\",\"2\" , W/\"3\"", "*"})
-    void a_client_that_has_it_gets_a_304_that_says_how_long_it_holds(String tags) {
-        EDGE.post("/wallet/known/deposit", "{}", "Idempotency-Key", "k1");
-        EDGE.post("/wallet/known/deposit", "{}", "Idempotency-Key", "k2");
+    void a_matching_etag_gets_a_304_with_caching_headers(String tags) {
+        SERVER.post("/wallet/known/deposit", "{}", "Idempotency-Key", "k1");
+        SERVER.post("/wallet/known/deposit", "{}", "Idempotency-Key", "k2");
 
         for (var answer : List.of(
-                EDGE.get("/wallet/known/show", "If-None-Match", tags),
+                SERVER.get("/wallet/known/show", "If-None-Match", tags),
                 head("/wallet/known/show", "If-None-Match", tags))) {
             assertThat(answer.statusCode()).isEqualTo(304);
             assertThat(answer.body()).isEmpty();
@@ -91,19 +91,19 @@ class CachingIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"\"1\"", "2", "W/2", "\"22\"", "\"\"", "none"})
-    void a_client_that_has_something_else_gets_the_reply(String tags) {
-        EDGE.post("/wallet/other/deposit", "{}", "Idempotency-Key", "k1");
-        EDGE.post("/wallet/other/deposit", "{}", "Idempotency-Key", "k2");
+    void another_etag_gets_the_full_reply(String tags) {
+        SERVER.post("/wallet/other/deposit", "{}", "Idempotency-Key", "k1");
+        SERVER.post("/wallet/other/deposit", "{}", "Idempotency-Key", "k2");
 
-        assertThat(EDGE.get("/wallet/other", "If-None-Match", tags).statusCode())
+        assertThat(SERVER.get("/wallet/other", "If-None-Match", tags).statusCode())
                 .isEqualTo(200);
         assertThat(head("/wallet/other", "If-None-Match", tags).statusCode()).isEqualTo(200);
     }
 
     @Test
-    void a_reply_that_depends_on_the_time_is_never_a_304_and_not_kept() {
+    void a_reply_that_depends_on_the_time_is_never_a_304_and_not_cached() {
         for (var answer : List.of(
-                EDGE.get("/wallet/timely-a", "If-None-Match", "\"0\""),
+                SERVER.get("/wallet/timely-a", "If-None-Match", "\"0\""),
                 head("/wallet/timely-a", "If-None-Match", "*"))) {
             assertThat(answer.statusCode()).isEqualTo(200);
             assertThat(caching(answer)).containsExactly("no-store");
@@ -113,17 +113,17 @@ class CachingIT {
 
     @Test
     void a_reply_that_depends_on_the_time_has_no_tag_if_caches_may_keep_it() {
-        var shown = EDGE.get("/wallet/timely-b/show", "If-None-Match", "\"0\"");
+        var shown = SERVER.get("/wallet/timely-b/show", "If-None-Match", "\"0\"");
         assertThat(shown.statusCode()).isEqualTo(200);
         assertThat(caching(shown)).containsExactly("public, max-age=5");
         assertThat(shown.headers().firstValue("ETag")).isEmpty();
-        assertThat(EDGE.post("/wallet/timely-b/show", "{}").headers().firstValue("ETag"))
+        assertThat(SERVER.post("/wallet/timely-b/show", "{}").headers().firstValue("ETag"))
                 .contains("\"0\"");
     }
 
     @Test
     void a_tag_on_several_lines_is_one_list() {
-        assertThat(EDGE.raw("GET /wallet/lines HTTP/1.1\r\nHost: h\r\nConnection: close\r\nIf-None-Match: \"7\"\r\n"
+        assertThat(SERVER.raw("GET /wallet/lines HTTP/1.1\r\nHost: h\r\nConnection: close\r\nIf-None-Match: \"7\"\r\n"
                         + "If-None-Match: \"0\"\r\n\r\n"))
                 .startsWith("HTTP/1.1 304");
     }
@@ -131,15 +131,15 @@ class CachingIT {
     /** One path has JSON and binary replies, and pages and streams: a cache must keep them apart. */
     @Test
     void a_reply_that_depends_on_accept_has_a_vary_header() {
-        assertThat(EDGE.get("/wallet/a", "Accept", "application/protobuf")
+        assertThat(SERVER.get("/wallet/a", "Accept", "application/protobuf")
                         .headers()
                         .allValues("Vary"))
                 .contains("Accept");
-        assertThat(EDGE.get("/wallet/a/events").headers().allValues("Vary")).contains("Accept");
+        assertThat(SERVER.get("/wallet/a/events").headers().allValues("Vary")).contains("Accept");
     }
 
     @Test
-    void an_edge_does_not_start_with_an_option_that_no_cache_understands() {
+    void the_server_does_not_start_with_an_invalid_cache_option() {
         var get = new EntityType.Method(
                 0, "Get", "get", true, GetRequest.getDefaultInstance(), Balance.getDefaultInstance());
         var deposit = new EntityType.Method(

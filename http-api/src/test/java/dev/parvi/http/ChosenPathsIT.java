@@ -27,18 +27,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Rpcs at the paths that {@code google.api.http} gives them. */
+/** Tests rpcs with custom paths from {@code google.api.http}. */
 class ChosenPathsIT {
-    private static final TestEdge EDGE = new TestEdge("", Tills.TYPES);
+    private static final TestHttpServer SERVER = new TestHttpServer("", Tills.TYPES);
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
     }
 
     @BeforeEach
     void forget() {
-        EDGE.entities.forgetAttempts();
+        SERVER.entities.forgetAttempts();
     }
 
     private static HttpResponse<String> send(String method, String path, String body, String... headers) {
@@ -47,13 +47,13 @@ class ChosenPathsIT {
     }
 
     private static HttpResponse<String> send(String method, String path, BodyPublisher body, String... headers) {
-        var request = HttpRequest.newBuilder(EDGE.uri(path)).method(method, body);
-        return EDGE.send(headers.length == 0 ? request : request.headers(headers));
+        var request = HttpRequest.newBuilder(SERVER.uri(path)).method(method, body);
+        return SERVER.send(headers.length == 0 ? request : request.headers(headers));
     }
 
-    /** What the entity was asked. */
+    /** Returns the request that the entity received. */
     private static Object asked() {
-        var attempts = EDGE.entities.attempts();
+        var attempts = SERVER.entities.attempts();
         return attempts.isEmpty()
                 ? "nothing"
                 : attempts.get(attempts.size() - 1).request();
@@ -99,7 +99,7 @@ class ChosenPathsIT {
         var response = send(method, path, body);
 
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        assertThat(EDGE.contract.describes(method, path)).isTrue();
+        assertThat(SERVER.contract.describes(method, path)).isTrue();
         if (answer.startsWith("…")) assertThat(response.body()).contains(answer.substring(1));
         else assertThat(response.body()).isEqualTo(answer);
     }
@@ -118,7 +118,7 @@ class ChosenPathsIT {
                     PUT    | /v1/tills/a/deposits/1?items=2    | []               | 400 | items: is already set by the path or the body
                     PUT    | /v1/tills/a/deposits/1?nota=2     | []               | 400 | nota: unknown parameter
                     PUT    | /v1/tills/a/deposits/1?note=a&note=b | []            | 400 | note: given more than once
-                    PATCH  | /v1/tills/a/notes/x               | {"note":"y"}     | 400 | note: is x in the path, and not so in the body
+                    PATCH  | /v1/tills/a/notes/x               | {"note":"y"}     | 400 | note: is x in the path, but different in the body
                     DELETE | /v1/tills/a/notes/x               | {}               | 400 | a DELETE has no body
                     DELETE | /v1/tills/a/notes/x?note=x        | ``               | 400 | note: is already set by the path or the body
                     PATCH  | /v1/tills/a/words/x?nested.aString=y | []            | 400 | nested.aString: is already set by the path or the body
@@ -144,17 +144,17 @@ class ChosenPathsIT {
                     GET    | /v1/tills//int/1                  | ``               | 400 | an empty segment
                     GET    | /v1/tills/a/shown/x//y            | ``               | 400 | an empty segment
                     GET    | /v1/tills/a/                      | ``               | 400 | an empty segment
-                    GET    | /v1/tills/a/deposits              | ``               | 405 | GET does not fit this path, which takes POST, OPTIONS
-                    POST   | /v1/tills/a                       | {}               | 405 | which takes GET, HEAD, OPTIONS
-                    POST   | /till/a                           | {}               | 405 | which takes GET, HEAD, DELETE, OPTIONS
+                    GET    | /v1/tills/a/deposits              | ``               | 405 | GET is not allowed for this path, which allows POST, OPTIONS
+                    POST   | /v1/tills/a                       | {}               | 405 | which allows GET, HEAD, OPTIONS
+                    POST   | /till/a                           | {}               | 405 | which allows GET, HEAD, DELETE, OPTIONS
                     GET    | /v1/tills/a:keep                  | ``               | 200 | balance
-                    PUT    | /v1/tills/a:keep                  | {}               | 405 | which takes GET, HEAD, POST, OPTIONS
+                    PUT    | /v1/tills/a:keep                  | {}               | 405 | which allows GET, HEAD, POST, OPTIONS
                     GET    | /v1/tills                         | ``               | 404 | there is no type v1
                     GET    | /v1/tills/a/nowhere/b             | ``               | 404 | too deep
                     POST   | /till/a/deposit                   | {}               | 404 | Deposit of till is found at POST /v1/tills/{till}/deposits
                     GET    | /till/a/get                       | ``               | 404 | Get of till is found at GET /v1/tills/{till}
                     """)
-    void what_does_not_fit_is_refused_by_its_name(String method, String path, String body, int status, String cause) {
+    void invalid_input_is_refused_by_name(String method, String path, String body, int status, String cause) {
         var response = send(method, path, body);
 
         assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
@@ -163,17 +163,17 @@ class ChosenPathsIT {
     }
 
     @Test
-    void escapes_that_are_no_text_are_refused() {
+    void escapes_that_do_not_decode_to_text_are_refused() {
         for (var escape : List.of("%FF", "%C3", "%ED%A0%80", "%C0%AF")) {
             var answer =
-                    EDGE.raw("GET /v1/tills/a/left/" + escape + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
+                    SERVER.raw("GET /v1/tills/a/left/" + escape + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
             assertThat(answer)
                     .startsWith("HTTP/1.1 400")
                     .contains("invalid-path")
                     .contains("left: has an escape");
         }
         for (var broken : List.of("%", "%4", "%zz"))
-            assertThat(EDGE.raw("GET /v1/tills/a/left/" + broken + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
+            assertThat(SERVER.raw("GET /v1/tills/a/left/" + broken + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
                     .startsWith("HTTP/1.1 400");
         assertThat(asked()).isEqualTo("nothing");
     }
@@ -181,15 +181,15 @@ class ChosenPathsIT {
     @Test
     void dot_segments_are_refused_however_they_are_written() {
         for (var dots : List.of("..", "%2e%2E", ".", "%2e"))
-            assertThat(EDGE.raw(
+            assertThat(SERVER.raw(
                             "GET /v1/tills/a/shown/x/" + dots + "/y HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
                     .startsWith("HTTP/1.1 400")
                     .contains("dot segment");
     }
 
     @Test
-    void a_request_as_a_proxy_gets_it_is_found_too() {
-        assertThat(EDGE.raw("GET http://h/v1/tills/a HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
+    void a_request_target_in_absolute_form_is_routed() {
+        assertThat(SERVER.raw("GET http://h/v1/tills/a HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 200");
     }
 
@@ -204,11 +204,11 @@ class ChosenPathsIT {
         assertThat(send("POST", "/v1/jars/j/deposits", "{\"note\":\"j\"}").statusCode())
                 .isEqualTo(200);
         assertThat(send("POST", "/v1/jars/j/deposits", "{\"note\":\"k\"}").body())
-                .contains("note: is j in the path, and not so in the body");
+                .contains("note: is j in the path, but different in the body");
     }
 
     @Test
-    void a_command_keeps_all_that_commands_have() {
+    void a_command_keeps_its_features_at_a_custom_path() {
         var first = send("PUT", "/v1/tills/keyed/deposits/5", "[]", "Idempotency-Key", "k1");
         var again = send("PUT", "/v1/tills/keyed/deposits/5", "[]", "Idempotency-Key", "k1");
         var other = send("PUT", "/v1/tills/keyed/deposits/6", "[]", "Idempotency-Key", "k1");
@@ -220,14 +220,14 @@ class ChosenPathsIT {
         assertThat(other.statusCode()).isEqualTo(422);
         assertThat(other.body()).contains("key-reused");
         assertThat(late.statusCode()).isEqualTo(412);
-        assertThat(EDGE.get("/till/keyed/commands/k1").body()).contains("\"reply\":{\"balance\":\"5\"}");
+        assertThat(SERVER.get("/till/keyed/commands/k1").body()).contains("\"reply\":{\"balance\":\"5\"}");
     }
 
     @Test
-    void a_query_keeps_all_that_queries_have() {
+    void a_query_keeps_its_features_at_a_custom_path() {
         send("POST", "/v1/tills/read/deposits", "{\"amount\":1}");
-        var whole = EDGE.get("/v1/tills/read/int/1");
-        var same = EDGE.get("/v1/tills/read/int/1", "If-None-Match", "\"1\"");
+        var whole = SERVER.get("/v1/tills/read/int/1");
+        var same = SERVER.get("/v1/tills/read/int/1", "If-None-Match", "\"1\"");
         var head = send("HEAD", "/v1/tills/read/int/1", "");
 
         assertThat(whole.headers().firstValue("Cache-Control")).contains("public, max-age=5");
@@ -240,18 +240,18 @@ class ChosenPathsIT {
     }
 
     @Test
-    void what_has_no_annotation_stays_where_it_was() {
-        assertThat(EDGE.post("/till/a/refuse", "{\"code\":\"NOT_FOUND\"}").statusCode())
+    void routes_without_an_annotation_keep_their_standard_paths() {
+        assertThat(SERVER.post("/till/a/refuse", "{\"code\":\"NOT_FOUND\"}").statusCode())
                 .isEqualTo(404);
-        assertThat(EDGE.get("/till/a/events").statusCode()).isEqualTo(200);
-        assertThat(EDGE.get("/till/events").statusCode()).isEqualTo(200);
-        assertThat(EDGE.get("/till").statusCode()).isEqualTo(200);
-        assertThat(EDGE.get("/openapi.json").statusCode()).isEqualTo(200);
-        assertThat(EDGE.post("/wallet/a/deposit", "{}").statusCode()).isEqualTo(200);
-        assertThat(EDGE.get("/till/a/events?snapshot=true").body()).contains("snapshot: is for streams");
+        assertThat(SERVER.get("/till/a/events").statusCode()).isEqualTo(200);
+        assertThat(SERVER.get("/till/events").statusCode()).isEqualTo(200);
+        assertThat(SERVER.get("/till").statusCode()).isEqualTo(200);
+        assertThat(SERVER.get("/openapi.json").statusCode()).isEqualTo(200);
+        assertThat(SERVER.post("/wallet/a/deposit", "{}").statusCode()).isEqualTo(200);
+        assertThat(SERVER.get("/till/a/events?snapshot=true").body()).contains("snapshot: is for streams");
         send("POST", "/v1/tills/gone/deposits", "{}");
-        assertThat(EDGE.delete("/till/gone").statusCode()).isEqualTo(204);
-        assertThat(EDGE.get("/v1/tills/gone").statusCode()).isEqualTo(410);
+        assertThat(SERVER.delete("/till/gone").statusCode()).isEqualTo(204);
+        assertThat(SERVER.get("/v1/tills/gone").statusCode()).isEqualTo(410);
     }
 
     @ParameterizedTest
@@ -265,13 +265,13 @@ class ChosenPathsIT {
                     /till/events            | GET, HEAD, OPTIONS
                     /till/a/refuse          | POST, OPTIONS
                     """)
-    void a_path_names_the_methods_that_it_takes(String path, String allow) {
-        assertThat(EDGE.options(path).headers().firstValue("Allow")).contains(allow);
+    void a_path_lists_its_allowed_methods(String path, String allow) {
+        assertThat(SERVER.options(path).headers().firstValue("Allow")).contains(allow);
     }
 
     @Test
     void options_of_the_whole_server_list_all_methods() {
-        assertThat(EDGE.raw("OPTIONS * HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
+        assertThat(SERVER.raw("OPTIONS * HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
                 .contains("Allow: GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS");
     }
 
@@ -303,15 +303,15 @@ class ChosenPathsIT {
     }
 
     private static HttpResponse<byte[]> binary(String method, String path, byte[] body) throws Exception {
-        var request = HttpRequest.newBuilder(EDGE.uri(path))
+        var request = HttpRequest.newBuilder(SERVER.uri(path))
                 .method(method, BodyPublishers.ofByteArray(body))
                 .header("Content-Type", "application/protobuf");
-        return EDGE.http.send(request.build(), BodyHandlers.ofByteArray());
+        return SERVER.http.send(request.build(), BodyHandlers.ofByteArray());
     }
 
     @Property(tries = 300)
     void any_path_is_answered(@ForAll @From("paths") String path) {
-        assertThat(EDGE.raw("GET /v1/tills/" + path + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
+        assertThat(SERVER.raw("GET /v1/tills/" + path + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
                 .matches("(?s)HTTP/1.1 [234].*");
     }
 
@@ -328,7 +328,7 @@ class ChosenPathsIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    SameShape      | a request may match two paths: sameshape.Deposit: POST /v1/tills/{id}/deposits, and till.Deposit: POST /v1/tills/{till}/deposits; give one of them a segment that the other has not
+                    SameShape      | a request may match two paths: sameshape.Deposit: POST /v1/tills/{id}/deposits, and till.Deposit: POST /v1/tills/{till}/deposits; give one of them a segment that the other does not have
                     Crossing       | a request may match two paths: crossing.Deposit: POST /v1/{id}/all/deposits, and till.Deposit: POST /v1/tills/{till}/deposits
                     TakesADefault  | takesadefault.Deposit: POST /till/{id}/refuse takes POST /till/{id}/refuse, which is in use; choose another path
                     TakesAPage     | takesapage.Get: GET /docs/{id} takes GET /docs/**, which is in use; choose another path
@@ -337,7 +337,7 @@ class ChosenPathsIT {
                     TakesADeletion | takesadeletion.Deposit: DELETE /till/{id} takes DELETE /till/{id}, which is in use
                     WithoutId      | entity type withoutid: the path "/v1/deposits" of rpc Deposit has no variable for the entity's id; add {id}
                     """)
-    void paths_that_get_in_each_others_way_end_the_start(String service, String message) {
+    void conflicting_paths_fail_the_start(String service, String message) {
         var types = Stream.concat(Tills.TYPES.stream(), Stream.of(Tills.of(service)))
                 .toList();
         var settings = HttpSettings.from(ConfigFactory.load());

@@ -18,11 +18,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
-/** Holds answers against the OpenAPI document: status, headers, media type, and each field of the body. */
+/** Validates responses against the OpenAPI document: status, headers, media type, and each field of the body. */
 final class ContractCheck {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String HERE = "https://example.org/openapi";
-    private static final Set<String> OURS =
+    private static final Set<String> CHECKED_HEADERS =
             Set.of("cache-control", "etag", "idempotency-key", "idempotency-replayed", "retry-after");
 
     private final JsonNode document;
@@ -30,8 +30,7 @@ final class ContractCheck {
 
     ContractCheck(String openApi) {
         document = read(openApi);
-        // Clients should take new fields as they come, so the document lets them; here, a field that it does not know
-        // is a fault.
+        // The document allows additional fields, because clients should tolerate new ones. This check rejects them.
         for (var schema : document.path("components").path("schemas"))
             if (schema.has("properties")) ((ObjectNode) schema).put("additionalProperties", false);
         schemas = SchemaRegistry.withDefaultDialect(
@@ -42,7 +41,9 @@ final class ContractCheck {
         return document;
     }
 
-    /** Fails if the document does not describe this answer. What is no call of a method may only be answered with a problem. */
+    /**
+     * Fails if the document does not describe this response. A request that matches no operation must get a problem.
+     */
     void require(String method, String path, int status, Map<String, List<String>> headers, String body) {
         var operation = operation(method, path);
         var call = method + " " + path + " -> " + status;
@@ -58,7 +59,7 @@ final class ContractCheck {
                 .isFalse();
         headers.keySet().stream()
                 .map(name -> name.toLowerCase(Locale.ROOT))
-                .filter(OURS::contains)
+                .filter(CHECKED_HEADERS::contains)
                 .forEach(name -> assertThat(names(response.path("headers")))
                         .as(call + " sends " + name)
                         .contains(name));
@@ -77,7 +78,7 @@ final class ContractCheck {
                     body);
     }
 
-    /** A header that is described with its values has one of them. */
+    /** Checks that a header with enumerated values has one of them. */
     private void requireCaching(String call, JsonNode response, Map<String, List<String>> headers) {
         var schema = resolved(response.path("headers").path("Cache-Control")).path("schema");
         if (schema.isMissingNode()) return;
@@ -90,7 +91,7 @@ final class ContractCheck {
                         .toList());
     }
 
-    /** What is wrong with a value, if it should look like the schema at this place of the document. */
+    /** Returns the violations of the schema at this location of the document. */
     List<Error> errors(String pointer, String json) {
         return schemas.getSchema(SchemaLocation.of(HERE + "#" + pointer)).validate(read(json));
     }
@@ -99,7 +100,7 @@ final class ContractCheck {
         assertThat(errors(pointer, body)).as(call + " answers " + body).isEmpty();
     }
 
-    /** Whether the document knows what is called so. */
+    /** Returns whether the document describes this call. */
     boolean describes(String method, String target) {
         return !operation(method, target).isMissingNode();
     }
@@ -121,7 +122,7 @@ final class ContractCheck {
         return isOutcome ? path + "/{key}" : path;
     }
 
-    /** Of the paths that authors have chosen, the one with the most text that is there word by word. */
+    /** Returns the matching custom path with the most literal text. */
     private JsonNode chosen(String target, String method) {
         return document.path("paths")
                 .propertyStream()

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The tests of this module trust the check with every answer, so it must be able to fail. */
+/** Verifies that the check can fail, because the tests of this module rely on it for every response. */
 class ContractCheckTest {
     private static final Map<String, List<String>> JSON = headers("application/json", "no-cache");
     private static final Map<String, List<String>> PROBLEM = headers("application/problem+json", "no-store");

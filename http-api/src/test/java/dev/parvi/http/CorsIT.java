@@ -14,26 +14,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a browser asks and is told before it shows answers to a page of another origin. */
+/** Tests preflight requests and the CORS headers that let pages of other origins read responses. */
 class CorsIT {
     private static final String SHOP = "https://shop.example.org";
-    private static final TestEdge EDGE = new TestEdge("parvi.http { cors.allowed-origins = [\"" + SHOP
+    private static final TestHttpServer SERVER = new TestHttpServer("parvi.http { cors.allowed-origins = [\"" + SHOP
             + "\", \"http://localhost:3000\"], cors.max-age = 90s, streams.heartbeat = 100ms }");
-    private static final TestEdge CLOSED = TestEdge.start();
+    private static final TestHttpServer CLOSED = TestHttpServer.start();
 
     @BeforeEach
     void forget() {
-        EDGE.entities.forgetAttempts();
+        SERVER.entities.forgetAttempts();
     }
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
         CLOSED.close();
     }
 
-    private static HttpResponse<String> preflight(TestEdge edge, String path, String origin) {
-        return edge.options(
+    private static HttpResponse<String> preflight(TestHttpServer server, String path, String origin) {
+        return server.options(
                 path,
                 "Origin",
                 origin,
@@ -53,8 +53,8 @@ class CorsIT {
             /wallet               | GET, HEAD, OPTIONS
             /openapi.json         | GET, HEAD, OPTIONS
             """)
-    void a_page_of_a_listed_origin_may_send_what_the_path_takes(String path, String methods) {
-        var answer = preflight(EDGE, path, SHOP);
+    void a_page_of_a_listed_origin_may_use_the_methods_of_the_path(String path, String methods) {
+        var answer = preflight(SERVER, path, SHOP);
 
         assertThat(answer.statusCode()).isEqualTo(204);
         assertThat(answer.headers().map())
@@ -67,7 +67,7 @@ class CorsIT {
         assertThat(answer.headers().firstValue("access-control-allow-headers").orElseThrow())
                 .containsIgnoringCase("Content-Type, Idempotency-Key, If-Match, If-None-Match, Last-Event-ID,"
                         + " Request-Timeout, traceparent");
-        assertThat(EDGE.entities.attempts()).isEmpty();
+        assertThat(SERVER.entities.attempts()).isEmpty();
     }
 
     @ParameterizedTest
@@ -84,28 +84,28 @@ class CorsIT {
             })
     void an_origin_that_is_not_listed_gets_no_cors_headers(String origin) {
         for (var answer : List.of(
-                preflight(EDGE, "/wallet/a/deposit", origin),
-                EDGE.get("/wallet/a", "Origin", origin),
-                EDGE.get("/purse/a", "Origin", origin),
-                EDGE.post("/wallet/a/deposit", "{}", "Origin", origin))) {
+                preflight(SERVER, "/wallet/a/deposit", origin),
+                SERVER.get("/wallet/a", "Origin", origin),
+                SERVER.get("/purse/a", "Origin", origin),
+                SERVER.post("/wallet/a/deposit", "{}", "Origin", origin))) {
             assertThat(answer.headers().map().keySet()).noneMatch(name -> name.startsWith("access-control-"));
             assertThat(answer.headers().allValues("vary")).contains("Origin");
         }
     }
 
     @Test
-    void answers_and_problems_are_shown_with_the_headers_that_a_client_needs() {
+    void responses_and_problems_expose_the_headers_that_a_client_needs() {
         for (var answer : List.of(
-                EDGE.get("/wallet/a", "Origin", SHOP),
-                EDGE.post("/wallet/a/deposit", "{}", "Origin", SHOP),
-                EDGE.post("/wallet/a/deposit", "{", "Origin", SHOP),
-                EDGE.post("/wallet/a/deposit", "{}", "Origin", SHOP, "If-Match", "\"9000\""),
-                EDGE.post("/wallet/a/deposit", " ".repeat(2 << 20), "Origin", SHOP),
-                EDGE.post("/wallet/a/break", "{}", "Origin", SHOP),
-                EDGE.get("/wallet/a/deposit", "Origin", SHOP),
-                EDGE.get("/wallet/broken/commands/k1", "Origin", SHOP),
-                EDGE.get("/purse/a", "Origin", SHOP),
-                EDGE.get("/openapi.json", "Origin", SHOP))) {
+                SERVER.get("/wallet/a", "Origin", SHOP),
+                SERVER.post("/wallet/a/deposit", "{}", "Origin", SHOP),
+                SERVER.post("/wallet/a/deposit", "{", "Origin", SHOP),
+                SERVER.post("/wallet/a/deposit", "{}", "Origin", SHOP, "If-Match", "\"9000\""),
+                SERVER.post("/wallet/a/deposit", " ".repeat(2 << 20), "Origin", SHOP),
+                SERVER.post("/wallet/a/break", "{}", "Origin", SHOP),
+                SERVER.get("/wallet/a/deposit", "Origin", SHOP),
+                SERVER.get("/wallet/broken/commands/k1", "Origin", SHOP),
+                SERVER.get("/purse/a", "Origin", SHOP),
+                SERVER.get("/openapi.json", "Origin", SHOP))) {
             assertThat(answer.headers().map())
                     .containsEntry("access-control-allow-origin", List.of(SHOP))
                     .containsEntry(
@@ -118,12 +118,12 @@ class CorsIT {
 
     @Test
     void responses_vary_by_origin_even_for_requests_without_one() {
-        assertThat(EDGE.get("/wallet/a").headers().allValues("vary")).contains("Origin");
+        assertThat(SERVER.get("/wallet/a").headers().allValues("vary")).contains("Origin");
     }
 
     @Test
-    void a_second_origin_in_one_request_is_none() {
-        var answer = EDGE.raw("GET /wallet/a HTTP/1.1\r\nHost: h\r\nConnection: close\r\nOrigin: " + SHOP
+    void two_origins_in_one_request_are_not_accepted() {
+        var answer = SERVER.raw("GET /wallet/a HTTP/1.1\r\nHost: h\r\nConnection: close\r\nOrigin: " + SHOP
                 + "\r\nOrigin: https://evil.example.org\r\n\r\n");
 
         assertThat(answer).startsWith("HTTP/1.1 200").doesNotContain("Access-Control");
@@ -131,7 +131,7 @@ class CorsIT {
 
     @Test
     void a_stream_can_be_followed_from_another_origin() throws IOException {
-        try (var socket = EDGE.connect()) {
+        try (var socket = SERVER.connect()) {
             socket.getOutputStream()
                     .write(("GET /wallet/a/events HTTP/1.1\r\nHost: h\r\nAccept: text/event-stream\r\nOrigin: " + SHOP
                                     + "\r\nAccept-Encoding: gzip\r\n\r\n")
@@ -144,30 +144,30 @@ class CorsIT {
         }
     }
 
-    /** A body without a type, or a form, is sent by browsers without asking before. */
+    /** Browsers send a form, or a body without a content type, without a preflight request. */
     @ParameterizedTest
     @CsvSource({"cross-site, https://evil.example.org", "same-site, http://localhost:9080", "cross-site, null"})
-    void a_page_of_a_strange_origin_cannot_send_commands_unseen(String site, String origin) {
-        for (var edge : List.of(EDGE, CLOSED)) {
-            edge.entities.forgetAttempts();
+    void a_page_of_an_unlisted_origin_cannot_send_commands_without_a_preflight(String site, String origin) {
+        for (var server : List.of(SERVER, CLOSED)) {
+            server.entities.forgetAttempts();
             var form = new String[] {
                 "Sec-Fetch-Site", site, "Origin", origin, "Content-Type", "application/x-www-form-urlencoded"
             };
-            var answer = edge.post("/wallet/a/deposit", "{\"amount\": 1}", form);
+            var answer = server.post("/wallet/a/deposit", "{\"amount\": 1}", form);
 
             assertThat(answer.statusCode()).isEqualTo(403);
             assertThat(answer.body())
                     .contains("\"code\":\"origin-not-allowed\"", "\"field\":\"Origin\"", "allowed-origins");
-            assertThat(edge.post("/wallet/a/get", "", form).statusCode()).isEqualTo(403);
-            assertThat(edge.entities.attempts()).isEmpty();
-            assertThat(edge.get("/wallet/a", form).statusCode()).isEqualTo(200);
+            assertThat(server.post("/wallet/a/get", "", form).statusCode()).isEqualTo(403);
+            assertThat(server.entities.attempts()).isEmpty();
+            assertThat(server.get("/wallet/a", form).statusCode()).isEqualTo(200);
         }
     }
 
     /** Tracing libraries add headers of their own, and a browser blocks a request for a single one that is not permitted. */
     @Test
     void a_page_of_a_listed_origin_may_send_any_header() {
-        var answer = EDGE.options(
+        var answer = SERVER.options(
                 "/wallet/a/deposit",
                 "Origin",
                 SHOP,
@@ -183,13 +183,13 @@ class CorsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"/purse/a/deposit", "/wallet/a/fly", "/wallet/a/deposit/", "/none"})
-    void a_page_may_send_to_a_path_that_is_none_and_reads_why(String path) {
-        var answer = preflight(EDGE, path, SHOP);
+    void a_page_may_request_an_unknown_path_and_read_the_problem(String path) {
+        var answer = preflight(SERVER, path, SHOP);
 
         assertThat(answer.statusCode()).isEqualTo(204);
         assertThat(answer.headers().firstValue("access-control-allow-methods"))
                 .contains("GET, HEAD, POST, DELETE, OPTIONS");
-        assertThat(EDGE.options(path).statusCode()).isGreaterThanOrEqualTo(400);
+        assertThat(SERVER.options(path).statusCode()).isGreaterThanOrEqualTo(400);
     }
 
     /** Browsers send no Sec-Fetch-Site to plain HTTP, unless it is on their own machine. */
@@ -204,12 +204,12 @@ class CorsIT {
         "http://localhost:3000, h, 200",
         "'', h, 200"
     })
-    void without_sec_fetch_site_a_page_is_known_by_its_origin(String origin, String host, int status) {
-        var answer = EDGE.raw("POST /wallet/a/deposit HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n"
+    void without_sec_fetch_site_a_page_is_identified_by_its_origin(String origin, String host, int status) {
+        var answer = SERVER.raw("POST /wallet/a/deposit HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n"
                 + (origin.isEmpty() ? "" : "Origin: " + origin + "\r\n") + "Content-Length: 2\r\n\r\n{}");
 
         assertThat(answer).startsWith("HTTP/1.1 " + status);
-        assertThat(EDGE.entities.attempts()).hasSize(status == 200 ? 1 : 0);
+        assertThat(SERVER.entities.attempts()).hasSize(status == 200 ? 1 : 0);
     }
 
     @Test
@@ -226,14 +226,14 @@ class CorsIT {
         assertThat(CLOSED.post("/wallet/a/deposit", "{}", "Sec-Fetch-Site", "none")
                         .statusCode())
                 .isEqualTo(200);
-        assertThat(EDGE.post("/wallet/a/deposit", "{}", "Sec-Fetch-Site", "cross-site", "Origin", SHOP)
+        assertThat(SERVER.post("/wallet/a/deposit", "{}", "Sec-Fetch-Site", "cross-site", "Origin", SHOP)
                         .statusCode())
                 .isEqualTo(200);
     }
 
     @Test
-    void every_origin_may_be_let_in_and_then_answers_are_the_same_for_all() {
-        try (var open = new TestEdge("parvi.http.cors.allowed-origins = [\"*\"]")) {
+    void with_a_wildcard_all_origins_get_the_same_response() {
+        try (var open = new TestHttpServer("parvi.http.cors.allowed-origins = [\"*\"]")) {
             for (var answer : List.of(
                     preflight(open, "/wallet/a/deposit", SHOP),
                     open.get("/wallet/a", "Origin", "https://any.example"),

@@ -3,7 +3,7 @@ package dev.parvi.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.parvi.http.MemoryClient.Fate;
+import dev.parvi.http.MemoryClient.Delivery;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -12,38 +12,38 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Stopping: nothing new, everything begun, and no connection left open. */
+/** Tests the drain: the server accepts no new requests, completes pending ones, and closes all connections. */
 class DrainIT {
     private static final String DEPOSIT =
             "POST /wallet/a/deposit HTTP/1.1\r\nHost: h\r\nContent-Length: 13\r\n\r\n{\"amount\": 1}";
 
     @Test
     void a_request_in_flight_is_answered_and_its_connection_closed() throws IOException {
-        try (var edge = TestEdge.start();
-                var busy = edge.connect()) {
-            edge.entities.nextFates(Fate.HELD);
+        try (var server = TestHttpServer.start();
+                var busy = server.connect()) {
+            server.entities.nextDeliveries(Delivery.HELD);
             send(busy, DEPOSIT);
-            Awaitility.await().until(() -> !edge.entities.attempts().isEmpty());
+            Awaitility.await().until(() -> !server.entities.attempts().isEmpty());
 
-            var drained = edge.edge.drain(Duration.ofSeconds(40));
-            edge.entities.letGo();
+            var drained = server.api.drain(Duration.ofSeconds(40));
+            server.entities.release();
             var answer = read(busy);
             drained.orTimeout(60, TimeUnit.SECONDS).join();
 
             assertThat(answer).startsWith("HTTP/1.1 200").contains("{\"balance\":\"1\"}", "Connection: close");
-            assertThatThrownBy(edge::connect).isInstanceOf(IOException.class);
+            assertThatThrownBy(server::connect).isInstanceOf(IOException.class);
         }
     }
 
     @Test
     void a_busy_connection_gets_connection_close_before_it_is_closed() throws IOException {
-        try (var edge = TestEdge.start();
-                var busy = edge.connect()) {
+        try (var server = TestHttpServer.start();
+                var busy = server.connect()) {
             send(busy, "GET /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n");
             assertThat(busy.getInputStream().read()).isEqualTo('H');
             var second = "GET /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1);
 
-            var drained = edge.edge.drain(Duration.ofSeconds(40));
+            var drained = server.api.drain(Duration.ofSeconds(40));
             busy.getOutputStream().write(second);
 
             assertThat(read(busy)).endsWith("{\"balance\":\"0\"}").containsOnlyOnce("Connection: close");
@@ -52,13 +52,13 @@ class DrainIT {
     }
 
     @Test
-    void an_idle_connection_does_not_hold_it_up() throws IOException {
-        try (var edge = TestEdge.start();
-                var idle = edge.connect()) {
+    void an_idle_connection_does_not_delay_the_drain() throws IOException {
+        try (var server = TestHttpServer.start();
+                var idle = server.connect()) {
             send(idle, "GET /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n");
             assertThat(idle.getInputStream().read()).isEqualTo('H');
 
-            edge.edge
+            server.api
                     .drain(Duration.ofMinutes(2))
                     .orTimeout(60, TimeUnit.SECONDS)
                     .join();
@@ -66,14 +66,14 @@ class DrainIT {
     }
 
     @Test
-    void what_is_not_answered_in_time_is_of_unknown_outcome() throws IOException {
-        try (var edge = TestEdge.start();
-                var stuck = edge.connect()) {
-            edge.entities.from(Fate.SILENT);
+    void a_request_that_is_not_answered_in_time_has_an_unknown_outcome() throws IOException {
+        try (var server = TestHttpServer.start();
+                var stuck = server.connect()) {
+            server.entities.from(Delivery.SILENT);
             send(stuck, DEPOSIT);
-            Awaitility.await().until(() -> !edge.entities.attempts().isEmpty());
+            Awaitility.await().until(() -> !server.entities.attempts().isEmpty());
 
-            edge.edge.drain(Duration.ofMillis(300));
+            server.api.drain(Duration.ofMillis(300));
 
             assertThat(read(stuck)).startsWith("HTTP/1.1 504").contains("outcome-unknown", "Connection: close");
         }

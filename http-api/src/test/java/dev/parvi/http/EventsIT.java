@@ -20,29 +20,29 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code /{type}/{id}/events} and {@code /{type}/events}, as a client sees them. */
 final class EventsIT {
-    private static final TestEdge EDGE = new TestEdge("parvi.http.streams.heartbeat = 1s");
+    private static final TestHttpServer SERVER = new TestHttpServer("parvi.http.streams.heartbeat = 1s");
     private static final String[] AS_STREAM = {"Accept", "text/event-stream"};
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
     }
 
     @Test
     void a_history_is_a_page_of_json_with_a_link_to_the_next() {
-        var page = EDGE.get("/wallet/a/events?after=3&limit=1");
+        var page = SERVER.get("/wallet/a/events?after=3&limit=1");
         assertThat(page.statusCode()).isEqualTo(200);
         assertThat(page.headers().firstValue("content-type")).hasValue("application/json");
         assertThat(page.body())
                 .isEqualTo("{\"events\":[{\"revision\":\"4\",\"time\":\"1970-01-01T00:00:00Z\",\"method\":\"Deposit\","
                         + "\"event\":{\"deposited\":{\"amount\":\"4\"}}}],\"next\":\"4\"}");
-        assertThat(EDGE.get("/wallet/events").body()).contains("\"id\":\"a\"", "\"next\":\"behind\"");
-        assertThat(EDGE.get("/wallet/events?cursor=now").body()).isEqualTo("{\"events\":[],\"next\":\"end\"}");
+        assertThat(SERVER.get("/wallet/events").body()).contains("\"id\":\"a\"", "\"next\":\"behind\"");
+        assertThat(SERVER.get("/wallet/events?cursor=now").body()).isEqualTo("{\"events\":[],\"next\":\"end\"}");
     }
 
     @Test
-    void events_of_each_kind_are_as_the_document_says_without_what_is_private() {
-        var page = EDGE.get("/wallet/varied/events?limit=3").body();
+    void events_of_each_kind_match_the_document_and_omit_private_data() {
+        var page = SERVER.get("/wallet/varied/events?limit=3").body();
         assertThat(page)
                 .contains("\"kept\":{", "\"revision\":\"2\",\"time\":\"1970-01-01T00:00:00Z\",\"hidden\":true}")
                 .contains("\"deposited\":{\"amount\":\"3\"}")
@@ -52,7 +52,7 @@ final class EventsIT {
     }
 
     @Test
-    void what_a_stream_sends_is_as_the_document_says() throws IOException {
+    void streamed_events_match_the_document() throws IOException {
         var stream = open("/wallet/varied/events");
         try (var lines = stream.body()) {
             var sent = lines.filter(line -> line.startsWith("data: "))
@@ -61,14 +61,14 @@ final class EventsIT {
             assertThat(sent)
                     .hasSize((int) WalletHistory.EVENTS)
                     .allSatisfy(
-                            event -> assertThat(EDGE.contract.errors("/components/schemas/wallet.History.Event", event))
+                            event -> assertThat(SERVER.contract.errors("/components/schemas/wallet.History.Event", event))
                                     .isEmpty());
         }
     }
 
     @Test
     void a_stored_value_without_a_json_form_is_left_out_and_named() {
-        var page = EDGE.get("/wallet/damaged/events?limit=2");
+        var page = SERVER.get("/wallet/damaged/events?limit=2");
 
         assertThat(page.statusCode()).isEqualTo(200);
         assertThat(page.body())
@@ -76,7 +76,7 @@ final class EventsIT {
                 .contains("\"unreadable\":[{\"field\":\"kept.at\",\"reason\":\"is not a time ")
                 .contains("{\"field\":\"kept.tree.n\",\"reason\":\"is NaN ");
         var first = page.body().substring("{\"events\":[".length(), page.body().indexOf(",{\"revision\":\"2\""));
-        assertThat(EDGE.contract.errors("/components/schemas/wallet.History.Event", first))
+        assertThat(SERVER.contract.errors("/components/schemas/wallet.History.Event", first))
                 .isEmpty();
     }
 
@@ -95,24 +95,24 @@ final class EventsIT {
 
     @Test
     void a_node_refuses_streams_above_its_limit() throws IOException {
-        try (var edge = new TestEdge("parvi.http.streams.streams-max = 2");
-                var first = read(edge, "/wallet/a/events");
-                var second = read(edge, "/wallet/events")) {
+        try (var server = new TestHttpServer("parvi.http.streams.streams-max = 2");
+                var first = read(server, "/wallet/a/events");
+                var second = read(server, "/wallet/events")) {
             assertThat(List.of(first, second)).hasSize(2);
             await().untilAsserted(() -> {
-                var third = edge.get("/wallet/c/events", "Accept", "text/event-stream, application/problem+json");
+                var third = server.get("/wallet/c/events", "Accept", "text/event-stream, application/problem+json");
                 assertThat(third.statusCode()).isEqualTo(503);
                 assertThat(third.headers().firstValue("retry-after")).isPresent();
             });
             // A browser's EventSource accepts streams only, and never connects again after a 503.
-            var browser = edge.get("/wallet/c/events", AS_STREAM);
+            var browser = server.get("/wallet/c/events", AS_STREAM);
             assertThat(browser.statusCode()).isEqualTo(200);
             assertThat(browser.headers().firstValue("content-type")).hasValue("text/event-stream");
             assertThat(browser.body())
                     .startsWith(": {")
                     .contains("\"code\":\"not-serving\"")
                     .containsPattern("\nretry: [23]\\d{3}\n\n$");
-            assertThat(edge.get("/wallet/c/events").statusCode()).isEqualTo(200);
+            assertThat(server.get("/wallet/c/events").statusCode()).isEqualTo(200);
         }
     }
 
@@ -126,9 +126,9 @@ final class EventsIT {
             application/json;q=0.5, text/event-stream                     | text/event-stream
             text/event-stream, */*                                        | text/event-stream
             """)
-    void who_takes_a_page_as_gladly_as_a_stream_gets_the_page(String accept, String mediaType) throws IOException {
+    void a_client_that_accepts_pages_and_streams_equally_gets_a_page(String accept, String mediaType) throws IOException {
         var answer =
-                send(EDGE, HttpRequest.newBuilder(EDGE.uri("/wallet/a/events")).header("Accept", accept));
+                send(SERVER, HttpRequest.newBuilder(SERVER.uri("/wallet/a/events")).header("Accept", accept));
         try (var lines = answer.body()) {
             assertThat(answer.headers().firstValue("content-type")).hasValue(mediaType);
             assertThat(lines.limit(1)).hasSize(1);
@@ -145,66 +145,66 @@ final class EventsIT {
         "/wallet/a%2Fb/events, 400, id",
         "/purse/a/events, 404, ''"
     })
-    void what_is_wrong_is_named(String path, int status, String field) {
-        var answer = EDGE.get(path);
+    void an_invalid_request_is_refused_with_its_cause(String path, int status, String field) {
+        var answer = SERVER.get(path);
         assertThat(answer.statusCode()).isEqualTo(status);
         assertThat(answer.body()).contains("\"status\":" + status).contains(field.isEmpty() ? "" : "\"" + field + "\"");
     }
 
     @Test
-    void a_stream_that_cannot_begin_is_a_problem_like_any() {
-        assertThat(EDGE.get("/wallet/events?cursor=nonsense", AS_STREAM).statusCode())
+    void a_stream_that_cannot_start_returns_an_ordinary_problem() {
+        assertThat(SERVER.get("/wallet/events?cursor=nonsense", AS_STREAM).statusCode())
                 .isEqualTo(400);
-        assertThat(EDGE.get("/wallet/a/events", "Accept", "text/event-stream", "Last-Event-ID", "x")
+        assertThat(SERVER.get("/wallet/a/events", "Accept", "text/event-stream", "Last-Event-ID", "x")
                         .body())
                 .contains("Last-Event-ID");
-        assertThat(EDGE.post("/wallet/a/events", "{}").statusCode()).isEqualTo(405);
-        assertThat(EDGE.post("/wallet/events", "{}").statusCode()).isEqualTo(405);
+        assertThat(SERVER.post("/wallet/a/events", "{}").statusCode()).isEqualTo(405);
+        assertThat(SERVER.post("/wallet/events", "{}").statusCode()).isEqualTo(405);
     }
 
     @Test
     void an_entity_may_be_called_events() {
-        assertThat(EDGE.get("/wallet/events/get").statusCode()).isEqualTo(200);
-        assertThat(EDGE.get("/wallet/events/events?after=4").body()).contains("\"revision\":\"5\"");
+        assertThat(SERVER.get("/wallet/events/get").statusCode()).isEqualTo(200);
+        assertThat(SERVER.get("/wallet/events/events?after=4").body()).contains("\"revision\":\"5\"");
     }
 
     @Test
     void a_drain_ends_the_streams() throws IOException {
-        var edge = TestEdge.start();
-        var request = HttpRequest.newBuilder(edge.uri("/wallet/a/events")).headers(AS_STREAM);
-        HttpResponse<Stream<String>> stream = send(edge, request);
+        var server = TestHttpServer.start();
+        var request = HttpRequest.newBuilder(server.uri("/wallet/a/events")).headers(AS_STREAM);
+        HttpResponse<Stream<String>> stream = send(server, request);
         var lines = stream.body().iterator();
         while (!lines.next().equals("id: 5")) assertThat(lines).hasNext();
-        var leaving = CompletableFuture.runAsync(edge::close);
+        var leaving = CompletableFuture.runAsync(server::close);
         var rest = new ArrayList<String>();
         lines.forEachRemaining(rest::add);
         assertThat(rest).endsWith("retry: 200", "");
         leaving.join();
     }
 
-    /** A 200 to a command says that it is stored. */
+    /** A 200 in response to a command would mean that it is stored. */
     @Test
     void only_streams_are_refused_with_a_stream() {
-        try (var edge = new TestEdge("parvi.http.rates.source-max = 1")) {
-            edge.get("/wallet/a");
+        try (var server = new TestHttpServer("parvi.http.rates.source-max = 1")) {
+            server.get("/wallet/a");
             for (var path : List.of("/wallet/a/deposit", "/wallet/a/events"))
-                assertThat(edge.post(path, "{}", AS_STREAM).statusCode()).isEqualTo(429);
-            assertThat(edge.get("/wallet/a", AS_STREAM).statusCode()).isEqualTo(429);
-            assertThat(edge.get("/wallet/a/events", AS_STREAM).body()).contains("too-many-requests", "\nretry: ");
+                assertThat(server.post(path, "{}", AS_STREAM).statusCode()).isEqualTo(429);
+            assertThat(server.get("/wallet/a", AS_STREAM).statusCode()).isEqualTo(429);
+            assertThat(server.get("/wallet/a/events", AS_STREAM).body()).contains("too-many-requests", "\nretry: ");
         }
     }
 
     /** A browser would reconnect on a connection that stays open, and a drain would wait for it. */
     @Test
     void the_connection_of_a_stream_ends_with_it() throws IOException {
-        try (var edge = TestEdge.start();
-                var socket = edge.connect()) {
+        try (var server = TestHttpServer.start();
+                var socket = server.connect()) {
             socket.getOutputStream()
                     .write("GET /wallet/a/events HTTP/1.1\r\nHost: h\r\nAccept: text/event-stream\r\n\r\n"
                             .getBytes(StandardCharsets.US_ASCII));
             assertThat(socket.getInputStream().read()).isEqualTo('H');
 
-            var drained = edge.edge.drain(Duration.ofSeconds(60));
+            var drained = server.api.drain(Duration.ofSeconds(60));
 
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .contains("Connection: close")
@@ -214,19 +214,19 @@ final class EventsIT {
     }
 
     private static HttpResponse<Stream<String>> open(String path, String... headers) throws IOException {
-        var request = HttpRequest.newBuilder(EDGE.uri(path)).headers(AS_STREAM);
-        return send(EDGE, headers.length == 0 ? request : request.headers(headers));
+        var request = HttpRequest.newBuilder(SERVER.uri(path)).headers(AS_STREAM);
+        return send(SERVER, headers.length == 0 ? request : request.headers(headers));
     }
 
-    private static Stream<String> read(TestEdge edge, String path) throws IOException {
-        var stream = send(edge, HttpRequest.newBuilder(edge.uri(path)).headers(AS_STREAM));
+    private static Stream<String> read(TestHttpServer server, String path) throws IOException {
+        var stream = send(server, HttpRequest.newBuilder(server.uri(path)).headers(AS_STREAM));
         assertThat(stream.statusCode()).isEqualTo(200);
         return stream.body();
     }
 
-    private static HttpResponse<Stream<String>> send(TestEdge edge, HttpRequest.Builder request) throws IOException {
+    private static HttpResponse<Stream<String>> send(TestHttpServer server, HttpRequest.Builder request) throws IOException {
         try {
-            return edge.http.send(request.build(), HttpResponse.BodyHandlers.ofLines());
+            return server.http.send(request.build(), HttpResponse.BodyHandlers.ofLines());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(interrupted);

@@ -20,20 +20,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Long answers are short on the wire for who takes them so, and say the same. */
+/** Tests that long responses are compressed for clients that accept gzip, with the same content. */
 class GzipIT {
-    private static final TestEdge EDGE = TestEdge.start();
+    private static final TestHttpServer SERVER = TestHttpServer.start();
     private static final String LONG = "x".repeat(5_000);
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
     }
 
     private static HttpResponse<byte[]> get(String path, String... headers) throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(EDGE.uri(path));
+        var request = HttpRequest.newBuilder(SERVER.uri(path));
         if (headers.length > 0) request.headers(headers);
-        return EDGE.http.send(request.build(), BodyHandlers.ofByteArray());
+        return SERVER.http.send(request.build(), BodyHandlers.ofByteArray());
     }
 
     private static String unzipped(HttpResponse<byte[]> answer) {
@@ -46,10 +46,10 @@ class GzipIT {
     }
 
     @Test
-    void a_long_reply_is_compressed_and_its_revision_still_fits_if_match() throws IOException, InterruptedException {
-        EDGE.post("/wallet/long/keep", "{\"aString\":\"" + LONG + "\"}");
+    void a_long_reply_is_compressed_and_its_etag_still_works_with_if_match() throws IOException, InterruptedException {
+        SERVER.post("/wallet/long/keep", "{\"aString\":\"" + LONG + "\"}");
         var path = "/wallet/long/show?aString=" + LONG;
-        var plain = EDGE.get(path);
+        var plain = SERVER.get(path);
         var zipped = get(path, "Accept-Encoding", "gzip, deflate, br");
 
         assertThat(unzipped(zipped)).isEqualTo(plain.body()).contains(LONG);
@@ -59,7 +59,7 @@ class GzipIT {
         assertThat(zipped.headers().firstValue("ETag"))
                 .contains("\"1\"")
                 .isEqualTo(plain.headers().firstValue("ETag"));
-        assertThat(EDGE.post("/wallet/long/deposit", "{}", "If-Match", "\"1\"").statusCode())
+        assertThat(SERVER.post("/wallet/long/deposit", "{}", "If-Match", "\"1\"").statusCode())
                 .isEqualTo(200);
         assertThat(get(path, "Accept-Encoding", "gzip", "If-None-Match", "\"2\"")
                         .statusCode())
@@ -76,11 +76,11 @@ class GzipIT {
     }
 
     @Test
-    void what_counts_as_long_can_be_set() throws IOException, InterruptedException {
-        try (var edge = new TestEdge("parvi.http.gzip-bytes-min = 100")) {
-            var request = HttpRequest.newBuilder(edge.uri("/wallet/a/events")).header("Accept-Encoding", "gzip");
-            assertThat(unzipped(edge.http.send(request.build(), BodyHandlers.ofByteArray())))
-                    .isEqualTo(EDGE.get("/wallet/a/events").body());
+    void the_compression_threshold_is_configurable() throws IOException, InterruptedException {
+        try (var server = new TestHttpServer("parvi.http.gzip-bytes-min = 100")) {
+            var request = HttpRequest.newBuilder(server.uri("/wallet/a/events")).header("Accept-Encoding", "gzip");
+            assertThat(unzipped(server.http.send(request.build(), BodyHandlers.ofByteArray())))
+                    .isEqualTo(SERVER.get("/wallet/a/events").body());
         }
     }
 
@@ -94,7 +94,7 @@ class GzipIT {
     }
 
     @Test
-    void short_answers_pictures_and_binary_replies_stay_as_they_are() throws IOException, InterruptedException {
+    void short_responses_images_and_binary_replies_are_not_compressed() throws IOException, InterruptedException {
         var binary = get("/wallet/a/show?aString=" + LONG, "Accept", "application/protobuf", "Accept-Encoding", "gzip");
         assertThat(binary.headers().firstValue("Content-Encoding")).isEmpty();
         assertThat(binary.body()).hasSizeGreaterThan(LONG.length());
@@ -108,8 +108,8 @@ class GzipIT {
     @Test
     void head_returns_the_headers_of_get() throws IOException, InterruptedException {
         var get = get("/openapi.json", "Accept-Encoding", "gzip");
-        var head = EDGE.http.send(
-                HttpRequest.newBuilder(EDGE.uri("/openapi.json"))
+        var head = SERVER.http.send(
+                HttpRequest.newBuilder(SERVER.uri("/openapi.json"))
                         .method("HEAD", BodyPublishers.noBody())
                         .header("Accept-Encoding", "gzip")
                         .build(),
@@ -153,7 +153,7 @@ class GzipIT {
             for (var i = 0; i < 64; i++) gzip.write(new byte[1 << 20]);
         }
         assertThat(bomb.size()).isLessThan(1 << 20);
-        var answer = EDGE.send(HttpRequest.newBuilder(EDGE.uri("/wallet/bomb/deposit"))
+        var answer = SERVER.send(HttpRequest.newBuilder(SERVER.uri("/wallet/bomb/deposit"))
                 .header("Content-Encoding", "gzip")
                 .POST(BodyPublishers.ofByteArray(bomb.toByteArray())));
 

@@ -12,19 +12,19 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
-/** Random bytes in every place: the answer is never a 5xx, and an answer there is. */
+/** Sends random bytes in every part of a request. There must always be a response, and never a 5xx. */
 class HostileInputIT {
-    private static final TestEdge EDGE = TestEdge.start();
+    private static final TestHttpServer SERVER = TestHttpServer.start();
     private static final String CLOSE = "Host: h\r\nConnection: close\r\n";
 
     @BeforeContainer
     static void reachable() {
-        assertThat(EDGE.get("/wallet/a").statusCode()).isEqualTo(200);
+        assertThat(SERVER.get("/wallet/a").statusCode()).isEqualTo(200);
     }
 
     @AfterContainer
     static void stop() {
-        EDGE.close();
+        SERVER.close();
     }
 
     private static void requireNoFailure(String answer) {
@@ -38,38 +38,38 @@ class HostileInputIT {
 
     @Property(tries = 300)
     void any_bytes_as_json(@ForAll byte[] body) {
-        requireNoFailure(EDGE.raw(post("keep", "", new String(body, StandardCharsets.ISO_8859_1))));
+        requireNoFailure(SERVER.raw(post("keep", "", new String(body, StandardCharsets.ISO_8859_1))));
     }
 
     @Property(tries = 500)
     void nearly_json(@ForAll @From("nearlyJson") String body) {
-        requireNoFailure(EDGE.raw(post("keep", "", body)));
+        requireNoFailure(SERVER.raw(post("keep", "", body)));
     }
 
     @Property(tries = 300)
     void any_bytes_as_protobuf(@ForAll byte[] body) {
-        requireNoFailure(EDGE.raw(
+        requireNoFailure(SERVER.raw(
                 post("keep", "Content-Type: application/protobuf\r\n", new String(body, StandardCharsets.ISO_8859_1))));
     }
 
     @Property(tries = 500)
     void any_path(@ForAll @From("paths") String path) {
-        requireNoFailure(EDGE.raw("GET " + path + " HTTP/1.1\r\n" + CLOSE + "\r\n"));
+        requireNoFailure(SERVER.raw("GET " + path + " HTTP/1.1\r\n" + CLOSE + "\r\n"));
     }
 
     @Property(tries = 300)
     void any_query(@ForAll @From("queries") String query) {
-        requireNoFailure(EDGE.raw("GET /wallet/a/show?" + query + " HTTP/1.1\r\n" + CLOSE + "\r\n"));
+        requireNoFailure(SERVER.raw("GET /wallet/a/show?" + query + " HTTP/1.1\r\n" + CLOSE + "\r\n"));
     }
 
     @Property(tries = 300)
     void any_header_value(@ForAll @From("headers") String name, @ForAll @From("latin") String value) {
-        requireNoFailure(EDGE.raw(post("deposit", name + ": " + value + "\r\n", "{}")));
+        requireNoFailure(SERVER.raw(post("deposit", name + ": " + value + "\r\n", "{}")));
     }
 
     @Property(tries = 300)
     void any_bytes_at_all(@ForAll byte[] bytes) {
-        var answer = EDGE.raw((new String(bytes, StandardCharsets.ISO_8859_1) + "\r\n\r\n"));
+        var answer = SERVER.raw((new String(bytes, StandardCharsets.ISO_8859_1) + "\r\n\r\n"));
         assertThat(answer).doesNotStartWith("HTTP/1.1 5");
     }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The contract of {@code docs/http.md}, header by header. */
 @Isolated("counts the threads that are started")
 class HttpEdgeIT {
-    private static final TestEdge EDGE = TestEdge.start();
+    private static final TestHttpServer SERVER = TestHttpServer.start();
     private static int ids;
 
     private String wallet = "";
@@ -34,16 +34,16 @@ class HttpEdgeIT {
     @BeforeEach
     void freshWallet() {
         wallet = "/wallet/w" + ids++;
-        EDGE.entities.forgetAttempts();
+        SERVER.entities.forgetAttempts();
     }
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
     }
 
     private HttpResponse<String> deposit(String body, String... headers) {
-        return EDGE.post(wallet + "/deposit", body, headers);
+        return SERVER.post(wallet + "/deposit", body, headers);
     }
 
     @Test
@@ -63,14 +63,14 @@ class HttpEdgeIT {
     void a_query_sees_what_a_command_stored() {
         deposit("{\"amount\": \"70\"}");
 
-        assertThat(EDGE.get(wallet).body()).isEqualTo("{\"balance\":\"70\"}");
-        assertThat(EDGE.get(wallet + "/get").headers().firstValue("ETag")).contains("\"1\"");
-        assertThat(EDGE.post(wallet + "/get", "").body()).isEqualTo("{\"balance\":\"70\"}");
+        assertThat(SERVER.get(wallet).body()).isEqualTo("{\"balance\":\"70\"}");
+        assertThat(SERVER.get(wallet + "/get").headers().firstValue("ETag")).contains("\"1\"");
+        assertThat(SERVER.post(wallet + "/get", "").body()).isEqualTo("{\"balance\":\"70\"}");
     }
 
     @Test
     void a_new_entity_is_at_revision_zero_and_prints_its_zero() {
-        var answer = EDGE.get(wallet);
+        var answer = SERVER.get(wallet);
 
         assertThat(answer.body()).isEqualTo("{\"balance\":\"0\"}");
         assertThat(answer.headers().firstValue("ETag")).contains("\"0\"");
@@ -78,7 +78,7 @@ class HttpEdgeIT {
 
     @Test
     void head_is_get_without_the_body() {
-        var answer = EDGE.send(HttpRequest.newBuilder(EDGE.uri(wallet)).method("HEAD", BodyPublishers.noBody()));
+        var answer = SERVER.send(HttpRequest.newBuilder(SERVER.uri(wallet)).method("HEAD", BodyPublishers.noBody()));
 
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.body()).isEmpty();
@@ -103,7 +103,7 @@ class HttpEdgeIT {
                 "application/vnd.example.v1+json",
                 "text/json"
             })
-    void json_is_read_by_every_name_and_with_every_parameter(String contentType) {
+    void json_is_accepted_with_every_media_type_alias_and_parameter(String contentType) {
         assertThat(deposit("{\"amount\": 1}", "Content-Type", contentType).body())
                 .isEqualTo("{\"balance\":\"1\"}");
     }
@@ -162,12 +162,12 @@ class HttpEdgeIT {
     }
 
     @Test
-    void if_none_match_saves_the_reply() {
+    void if_none_match_omits_an_unchanged_reply() {
         deposit("{}");
 
-        assertThat(EDGE.get(wallet, "If-None-Match", "W/\"1\"").statusCode()).isEqualTo(304);
-        assertThat(EDGE.get(wallet, "If-None-Match", "\"7\", \"1\"").body()).isEmpty();
-        assertThat(EDGE.get(wallet, "If-None-Match", "\"0\"").statusCode()).isEqualTo(200);
+        assertThat(SERVER.get(wallet, "If-None-Match", "W/\"1\"").statusCode()).isEqualTo(304);
+        assertThat(SERVER.get(wallet, "If-None-Match", "\"7\", \"1\"").body()).isEmpty();
+        assertThat(SERVER.get(wallet, "If-None-Match", "\"0\"").statusCode()).isEqualTo(200);
     }
 
     @Test
@@ -176,10 +176,10 @@ class HttpEdgeIT {
         deposit("{}", "traceparent", trace, "Request-Timeout", "2.5");
         deposit("{}", "traceparent", "00-00000000000000000000000000000000-00f067aa0ba902b7-01");
 
-        assertThat(EDGE.entities.attempts().get(0).trace()).isEqualTo(trace);
-        assertThat(EDGE.entities.attempts().get(1).trace()).isEmpty();
-        assertThat(EDGE.entities.attempts().get(0).deadline())
-                .isBefore(EDGE.entities.attempts().get(1).deadline());
+        assertThat(SERVER.entities.attempts().get(0).trace()).isEqualTo(trace);
+        assertThat(SERVER.entities.attempts().get(1).trace()).isEmpty();
+        assertThat(SERVER.entities.attempts().get(0).deadline())
+                .isBefore(SERVER.entities.attempts().get(1).deadline());
     }
 
     @Test
@@ -189,9 +189,9 @@ class HttpEdgeIT {
         deposit("{}", "traceparent", trace);
         deposit("{}");
 
-        var first = EDGE.get(wallet + "/events?limit=1").body();
+        var first = SERVER.get(wallet + "/events?limit=1").body();
         assertThat(first).contains("\"method\":\"Deposit\",\"traceparent\":\"" + trace + "\",\"event\":{");
-        assertThat(EDGE.get(wallet + "/events?after=1").body())
+        assertThat(SERVER.get(wallet + "/events?after=1").body())
                 .contains("Deposit")
                 .doesNotContain("traceparent");
     }
@@ -199,22 +199,22 @@ class HttpEdgeIT {
     @Test
     void protobuf_is_answered_with_protobuf() throws InvalidProtocolBufferException {
         var body = DepositRequest.newBuilder().setAmount(5).build().toByteArray();
-        var request = HttpRequest.newBuilder(EDGE.uri(wallet + "/deposit"))
+        var request = HttpRequest.newBuilder(SERVER.uri(wallet + "/deposit"))
                 .header("Content-Type", "application/protobuf")
                 .POST(BodyPublishers.ofByteArray(body));
-        var answer = EDGE.send(request);
+        var answer = SERVER.send(request);
 
         assertThat(answer.headers().firstValue("Content-Type")).contains("application/protobuf");
         assertThat(Balance.parseFrom(answer.body().getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo(Balance.newBuilder().setBalance(5).build());
-        assertThat(EDGE.send(request.header("Accept", "text/html, application/json;q=0.1"))
+        assertThat(SERVER.send(request.header("Accept", "text/html, application/json;q=0.1"))
                         .body())
                 .isEqualTo("{\"balance\":\"10\"}");
     }
 
     @Test
     void query_parameters_fill_the_request() {
-        var answer = EDGE.get(wallet
+        var answer = SERVER.get(wallet
                 + "/show?anInt32=-7&a_string=a%20b%2Bc+d&words=x&words=y&colour=RED&nested.nested.maybe=3&aBool=true"
                 + "&at=2026-01-02T03:04:05Z&wrappedNumber=9&otherName=n");
 
@@ -225,10 +225,10 @@ class HttpEdgeIT {
     }
 
     @Test
-    void an_id_may_hold_any_letter() {
-        EDGE.post("/wallet/caf%C3%A9%20%F0%9F%90%9D@home:1/deposit", "{\"amount\": 3}");
+    void an_id_may_contain_any_letter() {
+        SERVER.post("/wallet/caf%C3%A9%20%F0%9F%90%9D@home:1/deposit", "{\"amount\": 3}");
 
-        assertThat(EDGE.entities.attempts().get(0).id()).isEqualTo("café 🐝@home:1");
+        assertThat(SERVER.entities.attempts().get(0).id()).isEqualTo("café 🐝@home:1");
     }
 
     @ParameterizedTest
@@ -242,7 +242,7 @@ class HttpEdgeIT {
         "RESOURCE_EXHAUSTED, 429"
     })
     void a_rejection_has_its_status_and_code(String code, int status) {
-        var answer = EDGE.post(wallet + "/refuse", "{\"code\":\"" + code + "\",\"field\":\"amount\"}");
+        var answer = SERVER.post(wallet + "/refuse", "{\"code\":\"" + code + "\",\"field\":\"amount\"}");
 
         assertThat(answer.statusCode()).isEqualTo(status);
         assertThat(answer.headers().firstValue("Content-Type")).contains("application/problem+json");
@@ -264,7 +264,7 @@ class HttpEdgeIT {
 
     @Test
     void code_that_throws_fails_its_one_command() {
-        var answer = EDGE.post(wallet + "/break", "{}");
+        var answer = SERVER.post(wallet + "/break", "{}");
 
         assertThat(answer.statusCode()).isEqualTo(500);
         assertThat(answer.body()).contains("\"code\":\"entity-failed\"").doesNotContain("on purpose");
@@ -273,7 +273,7 @@ class HttpEdgeIT {
 
     @Test
     void a_body_may_come_in_chunks_or_late() {
-        var chunks = EDGE.raw("POST " + wallet + "/deposit HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n"
+        var chunks = SERVER.raw("POST " + wallet + "/deposit HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n"
                 + "Connection: close\r\n\r\n6\r\n{\"amou\r\n8\r\nnt\": 12}\r\n0\r\n\r\n");
 
         assertThat(chunks).contains("HTTP/1.1 200", "{\"balance\":\"12\"}");
@@ -291,23 +291,23 @@ class HttpEdgeIT {
     /** Each number takes 3 bytes of JSON and 10 in binary form, in which nodes send it to each other. */
     @Test
     void a_body_that_is_too_long_in_binary_form_is_refused() {
-        var answer = EDGE.post(wallet + "/keep", "{\"numbers\":[" + "-1,".repeat(200_000) + "-1]}");
+        var answer = SERVER.post(wallet + "/keep", "{\"numbers\":[" + "-1,".repeat(200_000) + "-1]}");
 
         assertThat(answer.statusCode()).isEqualTo(413);
         assertThat(answer.body()).contains("2000", " bytes in protobuf's binary form");
     }
 
     @Test
-    void a_client_that_asks_first_is_refused_before_it_sends() {
-        var answer = EDGE.raw("POST " + wallet + "/deposit HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\n"
+    void a_client_that_expects_100_continue_is_refused_before_it_sends() {
+        var answer = SERVER.raw("POST " + wallet + "/deposit HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\n"
                 + "Content-Length: 9000000\r\n\r\n");
 
         assertThat(answer).startsWith("HTTP/1.1 413").doesNotContain("100 Continue");
     }
 
     @Test
-    void a_body_that_does_not_come_is_waited_for_until_the_deadline() throws IOException {
-        try (var socket = EDGE.connect()) {
+    void a_missing_body_times_out_at_the_deadline() throws IOException {
+        try (var socket = SERVER.connect()) {
             socket.getOutputStream()
                     .write(("POST " + wallet + "/deposit HTTP/1.1\r\nHost: h\r\nContent-Length: 10\r\n"
                                     + "Request-Timeout: 0.3\r\n\r\n{")
@@ -320,21 +320,24 @@ class HttpEdgeIT {
 
     @Test
     void the_echo_route_is_there_only_for_benchmarks() {
-        assertThat(EDGE.get("/echo").statusCode()).isEqualTo(404);
-        try (var bench = new TestEdge("parvi.http.echo-route = on")) {
+        assertThat(SERVER.get("/echo").statusCode()).isEqualTo(404);
+        try (var bench = new TestHttpServer("parvi.http.echo-route = on")) {
             assertThat(bench.get("/echo").statusCode()).isEqualTo(200);
             assertThat(bench.post("/echo", "hello").body()).isEqualTo("hello");
         }
     }
 
-    /** On two cores, one careless transform of a Pekko stage starts a thread for every body that comes behind its head. */
+    /**
+     * On two cores, transforming a Pekko stage without an executor starts a thread for every body that arrives after
+     * its headers.
+     */
     @Test
     void bodies_that_are_streamed_start_no_threads() throws IOException {
         var threads = ManagementFactory.getThreadMXBean();
         var request = ("POST " + wallet
                         + "/deposit HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII);
-        try (var socket = EDGE.connect()) {
+        try (var socket = SERVER.connect()) {
             var before = threads.getTotalStartedThreadCount();
             for (var i = 0; i < 300; i++) {
                 socket.getOutputStream().write(request);
@@ -349,12 +352,12 @@ class HttpEdgeIT {
 
     @Test
     void http_1_0_works_without_a_host() {
-        assertThat(EDGE.raw("GET " + wallet + " HTTP/1.0\r\n\r\n")).contains(" 200 ", "{\"balance\":\"0\"}");
+        assertThat(SERVER.raw("GET " + wallet + " HTTP/1.0\r\n\r\n")).contains(" 200 ", "{\"balance\":\"0\"}");
     }
 
     @Test
-    void a_port_that_is_taken_is_said_so() {
-        var port = EDGE.edge.address().getPort();
+    void a_port_in_use_is_reported() {
+        var port = SERVER.api.address().getPort();
         var system = ActorSystem.create(
                 "taken", ConfigFactory.parseString("pekko.loglevel = OFF").withFallback(ConfigFactory.load()));
         var settings = HttpSettings.from(ConfigFactory.load()).withPort(port);
@@ -362,20 +365,20 @@ class HttpEdgeIT {
         assertThatThrownBy(() -> HttpEdge.start(
                                 system,
                                 List.of(WalletEntity.TYPE),
-                                EDGE.entities,
-                                new WalletHistory(EDGE.entities),
+                                SERVER.entities,
+                                new WalletHistory(SERVER.entities),
                                 settings,
-                                EDGE.signIn)
+                                SERVER.signIn)
                         .join())
                 .rootCause()
                 .satisfies(root -> assertThat(root).isNotNull());
         assertThatThrownBy(() -> HttpEdge.start(
                                 system,
                                 List.of(WalletEntity.TYPE),
-                                EDGE.entities,
-                                new WalletHistory(EDGE.entities),
+                                SERVER.entities,
+                                new WalletHistory(SERVER.entities),
                                 settings,
-                                EDGE.signIn)
+                                SERVER.signIn)
                         .join())
                 .cause()
                 .hasMessageContainingAll("127.0.0.1:" + port, "parvi.http.port", "in use");

@@ -3,7 +3,7 @@ package dev.parvi.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.parvi.http.MemoryClient.Fate;
+import dev.parvi.http.MemoryClient.Delivery;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Lists of wallets by fields of their states, over HTTP. */
 final class ListsIT {
-    private static final TestEdge EDGE = new TestEdge(TestEdge.QUICK);
-    private static final String STRANGE = "50%41 +&=é\u0000🐝";
+    private static final TestHttpServer SERVER = new TestHttpServer(TestHttpServer.QUICK);
+    private static final String SPECIAL_CHARACTERS = "50%41 +&=é\u0000🐝";
 
     @BeforeAll
     static void fill() {
@@ -28,16 +28,16 @@ final class ListsIT {
     }
 
     private static void wallet(String id, int balance, String kept) {
-        assertThat(EDGE.post("/wallet/" + id + "/deposit", "{\"amount\":" + balance + "}")
+        assertThat(SERVER.post("/wallet/" + id + "/deposit", "{\"amount\":" + balance + "}")
                         .statusCode())
                 .isEqualTo(200);
-        var answer = EDGE.post("/wallet/" + id + "/keep", "{" + kept + "}");
+        var answer = SERVER.post("/wallet/" + id + "/keep", "{" + kept + "}");
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     }
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
     }
 
     @ParameterizedTest
@@ -68,7 +68,7 @@ final class ListsIT {
 
     @Test
     void a_text_is_decoded_once() {
-        assertThat(ids(page("kept.aString=" + encoded(STRANGE)))).isEqualTo("d");
+        assertThat(ids(page("kept.aString=" + encoded(SPECIAL_CHARACTERS)))).isEqualTo("d");
     }
 
     @Test
@@ -94,17 +94,17 @@ final class ListsIT {
 
     @Test
     void an_entity_that_does_not_answer_has_a_problem_instead_of_a_reply() {
-        EDGE.entities.nextFates(Fate.CARRIED_OUT_AND_SILENT);
-        EDGE.entities.from(Fate.SILENT);
+        SERVER.entities.nextDeliveries(Delivery.EXECUTED_AND_SILENT);
+        SERVER.entities.from(Delivery.SILENT);
         try {
-            var entities = EDGE.get("/wallet?balance=5&with=get", "Request-Timeout", "0.5");
+            var entities = SERVER.get("/wallet?balance=5&with=get", "Request-Timeout", "0.5");
             assertThat(entities.statusCode()).as(entities.body()).isEqualTo(200);
             assertThat(ContractCheck.read(entities.body())
                             .at("/entities/0/problem/code")
                             .asText())
                     .isEqualTo("not-serving");
         } finally {
-            EDGE.entities.forgetAttempts();
+            SERVER.entities.forgetAttempts();
         }
     }
 
@@ -129,7 +129,7 @@ final class ListsIT {
                     with=deposit           | with         | wallet has no query deposit; it has get, show
                     """)
     void a_wrong_parameter_is_refused_by_name(String query, String parameter, String why) {
-        var answer = EDGE.get("/wallet?" + query);
+        var answer = SERVER.get("/wallet?" + query);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(400);
         var problem = ContractCheck.read(answer.body());
         assertThat(problem.path("code").asText()).isEqualTo("invalid-parameter");
@@ -138,7 +138,7 @@ final class ListsIT {
     }
 
     private static JsonNode page(String query) {
-        var page = EDGE.get("/wallet?" + query);
+        var page = SERVER.get("/wallet?" + query);
         assertThat(page.statusCode()).as(page.body()).isEqualTo(200);
         return ContractCheck.read(page.body());
     }

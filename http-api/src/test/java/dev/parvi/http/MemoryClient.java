@@ -23,20 +23,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Real pipelines in memory, one command at a time, and a wire that loses what it is told to lose. */
+/** Runs real pipelines in memory, one command at a time, and simulates message loss as the test specifies. */
 final class MemoryClient implements EntityClient {
     /** What happens to one attempt. */
-    enum Fate {
+    enum Delivery {
         ANSWERED,
-        /** Carried out, and then nothing comes back, ever. */
-        CARRIED_OUT_AND_SILENT,
-        CARRIED_OUT_AND_UNKNOWN,
-        /** Does not even arrive. */
+        /** The command is executed, but never answered. */
+        EXECUTED_AND_SILENT,
+        EXECUTED_AND_UNKNOWN,
+        /** The command does not arrive. */
         SILENT,
         NOT_SERVED,
-        /** Carried out, and answered when the test lets it go. */
+        /** The command is executed, and answered when the test releases it. */
         HELD,
-        /** Carried out in the thread of the caller, which gets nothing back until the test lets it go. */
+        /** The command is executed in the caller's thread, which blocks until the test releases it. */
         STUCK,
         CLIENT_THROWS,
         CLIENT_FAILS
@@ -46,22 +46,22 @@ final class MemoryClient implements EntityClient {
     private final Map<String, CommandPipeline<WalletState, WalletEvent>> pipelines = new HashMap<>();
     private final List<StoredOutcome> journal = new ArrayList<>();
     private final Map<String, List<EventRecord>> events = new HashMap<>();
-    private final Deque<Fate> fates = new ArrayDeque<>();
+    private final Deque<Delivery> deliveries = new ArrayDeque<>();
     private final List<EntityCommand> attempts = new ArrayList<>();
     private CompletableFuture<Void> held = new CompletableFuture<>();
-    private Fate usual = Fate.ANSWERED;
+    private Delivery usual = Delivery.ANSWERED;
     private int stored;
 
-    synchronized void nextFates(Fate... next) {
-        fates.addAll(List.of(next));
+    synchronized void nextDeliveries(Delivery... next) {
+        deliveries.addAll(List.of(next));
     }
 
-    synchronized void from(Fate now) {
+    synchronized void from(Delivery now) {
         usual = now;
     }
 
-    /** Answers what was held until now. */
-    void letGo() {
+    /** Sends the responses that were held back. */
+    void release() {
         CompletableFuture<Void> released;
         synchronized (this) {
             released = held;
@@ -81,23 +81,23 @@ final class MemoryClient implements EntityClient {
 
     synchronized void forgetAttempts() {
         attempts.clear();
-        fates.clear();
-        usual = Fate.ANSWERED;
+        deliveries.clear();
+        usual = Delivery.ANSWERED;
     }
 
-    /** The events of an entity beyond a revision, at most {@code max}. */
+    /** Returns at most {@code max} events of an entity after a revision. */
     synchronized List<EventRecord> events(String id, long beyond, int max) {
         var all = events.getOrDefault(id, List.of());
         var from = (int) Math.min(beyond, all.size());
         return List.copyOf(all.subList(from, Math.min(all.size(), from + max)));
     }
 
-    /** How many events an entity has. */
+    /** Returns the number of events of an entity. */
     synchronized long head(String id) {
         return events.getOrDefault(id, List.of()).size();
     }
 
-    /** What a store would hold of the command with this key. */
+    /** Returns the stored outcome of the command with this key. */
     synchronized Optional<OutcomeRecord> outcome(String id, String key) {
         return journal.stream()
                 .filter(stored -> stored.id.equals(id)
@@ -106,7 +106,7 @@ final class MemoryClient implements EntityClient {
                 .findFirst();
     }
 
-    /** The revisions of those who have events, by their ids. */
+    /** Returns the revisions of all entities with events, by id. */
     synchronized SortedMap<String, Long> heads() {
         var heads = new TreeMap<String, Long>();
         pipelines.forEach((id, pipeline) -> heads.put(id, pipeline.revision()));
@@ -114,7 +114,7 @@ final class MemoryClient implements EntityClient {
         return heads;
     }
 
-    /** The states of those who have events, by their ids. */
+    /** Returns the states of all entities with events, by id. */
     synchronized SortedMap<String, WalletState> states() {
         var states = new TreeMap<String, WalletState>();
         pipelines.forEach((id, pipeline) -> {
@@ -126,14 +126,14 @@ final class MemoryClient implements EntityClient {
     @Override
     public synchronized CompletableFuture<CommandOutcome> ask(EntityCommand command) {
         attempts.add(command);
-        var fate = fates.isEmpty() ? usual : fates.removeFirst();
-        return switch (fate) {
+        var delivery = deliveries.isEmpty() ? usual : deliveries.removeFirst();
+        return switch (delivery) {
             case ANSWERED -> CompletableFuture.completedFuture(carryOut(command));
-            case CARRIED_OUT_AND_SILENT -> {
+            case EXECUTED_AND_SILENT -> {
                 carryOut(command);
                 yield new CompletableFuture<>();
             }
-            case CARRIED_OUT_AND_UNKNOWN -> {
+            case EXECUTED_AND_UNKNOWN -> {
                 carryOut(command);
                 yield CompletableFuture.completedFuture(new OutcomeUnknown("the answer was lost"));
             }
@@ -144,7 +144,7 @@ final class MemoryClient implements EntityClient {
                 yield held.thenApply(released -> outcome);
             }
             case STUCK -> {
-                awaitLetGo();
+                awaitRelease();
                 yield CompletableFuture.completedFuture(carryOut(command));
             }
             case CLIENT_THROWS -> throw new IllegalStateException("the client is broken");
@@ -152,8 +152,8 @@ final class MemoryClient implements EntityClient {
         };
     }
 
-    /** Others may ask meanwhile. */
-    private synchronized void awaitLetGo() {
+    /** Does not block other callers. */
+    private synchronized void awaitRelease() {
         var mine = held;
         try {
             while (held == mine) wait();

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a path says that it takes is what it takes. */
+/** Tests that each path allows exactly the methods that it lists. */
 class OptionsIT {
-    private static final TestEdge EDGE = TestEdge.start();
+    private static final TestHttpServer SERVER = TestHttpServer.start();
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
     }
 
     @ParameterizedTest
@@ -34,18 +34,18 @@ class OptionsIT {
                 "/openapi.json",
                 "/docs"
             })
-    void a_path_takes_the_methods_that_it_names_and_no_other(String path) {
-        EDGE.post("/wallet/a/deposit", "{}", "Idempotency-Key", "k1");
-        EDGE.entities.forgetAttempts();
-        var options = EDGE.options(path);
+    void a_path_allows_exactly_the_methods_that_it_lists(String path) {
+        SERVER.post("/wallet/a/deposit", "{}", "Idempotency-Key", "k1");
+        SERVER.entities.forgetAttempts();
+        var options = SERVER.options(path);
 
         assertThat(options.statusCode()).isEqualTo(204);
         assertThat(options.body()).isEmpty();
-        assertThat(EDGE.entities.attempts()).isEmpty();
+        assertThat(SERVER.entities.attempts()).isEmpty();
         var allow = options.headers().firstValue("Allow").orElseThrow();
         var taken = new TreeSet<>(Set.of("OPTIONS"));
         for (var method : List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE")) {
-            var answer = EDGE.send(HttpRequest.newBuilder(EDGE.uri(path)).method(method, BodyPublishers.noBody()));
+            var answer = SERVER.send(HttpRequest.newBuilder(SERVER.uri(path)).method(method, BodyPublishers.noBody()));
             if (answer.statusCode() != 405) taken.add(method);
             else assertThat(answer.headers().firstValue("Allow")).contains(allow);
         }
@@ -54,8 +54,8 @@ class OptionsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"/purse/a", "/wallet/a/fly", "/wallet/a/b/c", "/docs/other.js", "//"})
-    void a_path_that_is_not_there_takes_nothing(String path) {
-        var answer = EDGE.options(path);
+    void an_unknown_path_allows_no_method(String path) {
+        var answer = SERVER.options(path);
 
         assertThat(answer.statusCode()).isBetween(400, 404);
         assertThat(answer.headers().firstValue("Allow")).isEmpty();
@@ -64,7 +64,7 @@ class OptionsIT {
     @Test
     void the_body_of_an_options_request_is_skipped_and_the_connection_stays_open() {
         var answers =
-                EDGE.raw("OPTIONS /wallet/a HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n"
+                SERVER.raw("OPTIONS /wallet/a HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n"
                         + "0\r\n\r\nGET /wallet/a HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
 
         assertThat(answers).startsWith("HTTP/1.1 204").contains("HTTP/1.1 200");
@@ -72,7 +72,7 @@ class OptionsIT {
 
     @Test
     void options_of_the_whole_server_list_all_methods() {
-        assertThat(EDGE.raw("OPTIONS * HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
+        assertThat(SERVER.raw("OPTIONS * HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 204")
                 .contains("Allow: GET, HEAD, POST, DELETE, OPTIONS");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.parvi.entity.EntityCommand;
-import dev.parvi.http.MemoryClient.Fate;
+import dev.parvi.http.MemoryClient.Delivery;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -12,9 +12,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the edge does when answers are lost. The entities are real pipelines: a second application would be seen. */
+/**
+ * Tests the retries of the server when responses are lost. The entities are real pipelines, so a duplicate execution
+ * would be detected.
+ */
 class RetryIT {
-    private static final TestEdge EDGE = new TestEdge(TestEdge.QUICK);
+    private static final TestHttpServer SERVER = new TestHttpServer(TestHttpServer.QUICK);
     private static int ids;
 
     private String wallet = "";
@@ -22,77 +25,77 @@ class RetryIT {
     @BeforeEach
     void freshWallet() {
         wallet = "/wallet/r" + ids++;
-        EDGE.entities.forgetAttempts();
+        SERVER.entities.forgetAttempts();
     }
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
     }
 
     private HttpResponse<String> deposit(String... headers) {
-        return EDGE.post(wallet + "/deposit", "{\"amount\": 1}", headers);
+        return SERVER.post(wallet + "/deposit", "{\"amount\": 1}", headers);
     }
 
     private String balance() {
-        EDGE.entities.forgetAttempts();
-        return EDGE.get(wallet).body();
+        SERVER.entities.forgetAttempts();
+        return SERVER.get(wallet).body();
     }
 
     @Test
     void an_entity_that_moves_is_found_again() {
-        EDGE.entities.nextFates(Fate.NOT_SERVED, Fate.NOT_SERVED);
+        SERVER.entities.nextDeliveries(Delivery.NOT_SERVED, Delivery.NOT_SERVED);
 
         var answer = deposit();
 
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.headers().firstValue("Idempotency-Replayed")).isEmpty();
-        assertThat(EDGE.entities.attempts()).hasSize(3);
+        assertThat(SERVER.entities.attempts()).hasSize(3);
     }
 
     @Test
-    void a_lost_answer_is_asked_for_with_the_same_key_and_nothing_is_applied_twice() {
-        EDGE.entities.nextFates(Fate.CARRIED_OUT_AND_UNKNOWN, Fate.CARRIED_OUT_AND_SILENT, Fate.NOT_SERVED);
+    void a_lost_response_is_retried_with_the_same_key_and_nothing_is_applied_twice() {
+        SERVER.entities.nextDeliveries(Delivery.EXECUTED_AND_UNKNOWN, Delivery.EXECUTED_AND_SILENT, Delivery.NOT_SERVED);
 
         var answer = deposit();
 
         assertThat(answer.statusCode()).isEqualTo(200);
         assertThat(answer.body()).isEqualTo("{\"balance\":\"1\"}");
         assertThat(answer.headers().firstValue("Idempotency-Replayed")).contains("true");
-        assertThat(EDGE.entities.attempts().stream()
+        assertThat(SERVER.entities.attempts().stream()
                         .map(EntityCommand::idempotencyKey)
                         .distinct())
                 .hasSize(1);
         assertThat(balance()).isEqualTo("{\"balance\":\"1\"}");
     }
 
-    /** The control: without its key, the same retries are applied three times. This is what the key is for. */
+    /** Control: without an idempotency key, the same retries are applied three times. */
     @Test
     void without_a_key_the_same_loss_would_be_applied_again() {
-        EDGE.entities.nextFates(Fate.ANSWERED, Fate.ANSWERED);
+        SERVER.entities.nextDeliveries(Delivery.ANSWERED, Delivery.ANSWERED);
         deposit();
-        var keyless = EDGE.entities.attempts().get(0).withKey("", false);
-        EDGE.entities.ask(keyless);
-        EDGE.entities.ask(keyless);
+        var keyless = SERVER.entities.attempts().get(0).withKey("", false);
+        SERVER.entities.ask(keyless);
+        SERVER.entities.ask(keyless);
 
         assertThat(balance()).isEqualTo("{\"balance\":\"3\"}");
     }
 
     @Test
     void a_late_answer_of_an_abandoned_attempt_still_counts() {
-        EDGE.entities.nextFates(Fate.HELD);
-        EDGE.entities.from(Fate.SILENT);
+        SERVER.entities.nextDeliveries(Delivery.HELD);
+        SERVER.entities.from(Delivery.SILENT);
 
         var answer = CompletableFuture.supplyAsync(() -> deposit());
-        await().until(() -> EDGE.entities.attempts().size() > 1);
-        EDGE.entities.letGo();
+        await().until(() -> SERVER.entities.attempts().size() > 1);
+        SERVER.entities.release();
 
         assertThat(answer.join().statusCode()).isEqualTo(200);
     }
 
     @Test
-    void nobody_serving_until_the_end_is_a_503_that_may_be_sent_again() {
-        EDGE.entities.from(Fate.NOT_SERVED);
+    void an_entity_that_is_unavailable_until_the_deadline_is_a_retryable_503() {
+        SERVER.entities.from(Delivery.NOT_SERVED);
 
         var answer = deposit("Request-Timeout", "2", "Idempotency-Key", "k");
 
@@ -100,29 +103,29 @@ class RetryIT {
         assertThat(answer.headers().firstValue("Retry-After")).contains("1");
         assertThat(answer.body()).contains("\"code\":\"not-serving\"", "\"retryable\":true", "\"key\":\"k\"");
         // Pauses of 5, 10 and 20 ms at least, and then of 25.
-        assertThat(EDGE.entities.attempts()).hasSizeBetween(2, 85);
+        assertThat(SERVER.entities.attempts()).hasSizeBetween(2, 85);
         assertThat(balance()).isEqualTo("{\"balance\":\"0\"}");
     }
 
     @Test
     void a_lost_answer_makes_the_outcome_unknown_until_a_retry_with_the_key() {
-        EDGE.entities.nextFates(Fate.CARRIED_OUT_AND_SILENT);
-        EDGE.entities.from(Fate.NOT_SERVED);
+        SERVER.entities.nextDeliveries(Delivery.EXECUTED_AND_SILENT);
+        SERVER.entities.from(Delivery.NOT_SERVED);
 
         var answer = deposit("Request-Timeout", "2");
         var key = answer.headers().firstValue("Idempotency-Key").orElseThrow();
 
         assertThat(answer.statusCode()).isEqualTo(504);
         assertThat(answer.body()).contains("\"code\":\"outcome-unknown\"", "\"retryable\":true", "\"key\":\"" + key);
-        EDGE.entities.forgetAttempts();
+        SERVER.entities.forgetAttempts();
         assertThat(deposit("Idempotency-Key", key).headers().firstValue("Idempotency-Replayed"))
                 .contains("true");
         assertThat(balance()).isEqualTo("{\"balance\":\"1\"}");
     }
 
     @Test
-    void silence_is_cut_at_the_deadline() {
-        EDGE.entities.from(Fate.SILENT);
+    void an_unanswered_request_ends_at_the_deadline() {
+        SERVER.entities.from(Delivery.SILENT);
         var before = System.nanoTime();
 
         var answer = deposit("Request-Timeout", "0.4");
@@ -132,42 +135,42 @@ class RetryIT {
     }
 
     @Test
-    void a_query_is_never_of_unknown_outcome() {
-        EDGE.entities.from(Fate.SILENT);
+    void a_query_never_has_an_unknown_outcome() {
+        SERVER.entities.from(Delivery.SILENT);
 
-        var answer = EDGE.get(wallet, "Request-Timeout", "1.5");
+        var answer = SERVER.get(wallet, "Request-Timeout", "1.5");
 
         assertThat(answer.statusCode()).isEqualTo(503);
-        assertThat(EDGE.entities.attempts()).hasSizeGreaterThan(1);
-        assertThat(EDGE.entities.attempts().get(0).idempotencyKey()).isEmpty();
+        assertThat(SERVER.entities.attempts()).hasSizeGreaterThan(1);
+        assertThat(SERVER.entities.attempts().get(0).idempotencyKey()).isEmpty();
     }
 
-    /** An {@code EntityClient} may answer in the thread that asks, and late. */
+    /** An {@code EntityClient} may block the calling thread before it responds. */
     @Test
-    void a_query_that_keeps_its_thread_gives_its_place_to_others() {
-        EDGE.entities.nextFates(Fate.STUCK);
+    void a_query_that_blocks_its_thread_releases_its_permit() {
+        SERVER.entities.nextDeliveries(Delivery.STUCK);
 
-        var answer = CompletableFuture.supplyAsync(() -> EDGE.get(wallet));
-        await().until(() -> EDGE.entities.attempts().size() == 2);
-        await().until(() -> EDGE.edge.figures().atWork(), Long.valueOf(0)::equals);
+        var answer = CompletableFuture.supplyAsync(() -> SERVER.get(wallet));
+        await().until(() -> SERVER.entities.attempts().size() == 2);
+        await().until(() -> SERVER.api.figures().atWork(), Long.valueOf(0)::equals);
         assertThat(answer).isNotDone();
-        EDGE.entities.letGo();
+        SERVER.entities.release();
 
         assertThat(answer.join().statusCode()).isEqualTo(200);
     }
 
     @Test
-    void a_client_that_breaks_its_promise_is_an_unknown_outcome() {
-        EDGE.entities.nextFates(Fate.CLIENT_THROWS, Fate.CLIENT_FAILS);
-        EDGE.entities.from(Fate.NOT_SERVED);
+    void a_failure_of_the_entity_client_is_an_unknown_outcome() {
+        SERVER.entities.nextDeliveries(Delivery.CLIENT_THROWS, Delivery.CLIENT_FAILS);
+        SERVER.entities.from(Delivery.NOT_SERVED);
 
         assertThat(deposit("Request-Timeout", "0.3").statusCode()).isEqualTo(504);
     }
 
     @Test
     void a_rejection_is_not_tried_again() {
-        EDGE.post(wallet + "/refuse", "{\"code\":\"NOT_FOUND\"}");
+        SERVER.post(wallet + "/refuse", "{\"code\":\"NOT_FOUND\"}");
 
-        assertThat(EDGE.entities.attempts()).hasSize(1);
+        assertThat(SERVER.entities.attempts()).hasSize(1);
     }
 }

@@ -16,16 +16,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A closed client port. */
 class SignInIT {
     private static final IdentityProvider PROVIDER = new IdentityProvider();
-    private static final TestEdge EDGE = new TestEdge(PROVIDER.settings());
+    private static final TestHttpServer SERVER = new TestHttpServer(PROVIDER.settings());
 
     @BeforeEach
     void forget() {
-        EDGE.entities.forgetAttempts();
+        SERVER.entities.forgetAttempts();
     }
 
     @AfterAll
     static void stop() {
-        EDGE.close();
+        SERVER.close();
         PROVIDER.close();
     }
 
@@ -35,9 +35,9 @@ class SignInIT {
 
     @Test
     void commands_and_queries_have_the_principal_of_the_token() {
-        EDGE.post("/wallet/a/deposit", "{}", "Authorization", bearer("alice"));
-        EDGE.get("/wallet/a", "authorization", "bearer " + PROVIDER.token("bob"), "X-Auth-User", "root");
-        assertThat(EDGE.entities.attempts())
+        SERVER.post("/wallet/a/deposit", "{}", "Authorization", bearer("alice"));
+        SERVER.get("/wallet/a", "authorization", "bearer " + PROVIDER.token("bob"), "X-Auth-User", "root");
+        assertThat(SERVER.entities.attempts())
                 .extracting(EntityCommand::principal)
                 .containsExactly("alice", "bob");
     }
@@ -45,10 +45,10 @@ class SignInIT {
     @ParameterizedTest
     @ValueSource(strings = {"/wallet/a", "/wallet/a/events", "/wallet/events", "/wallet", "/wallet/a/commands/k"})
     void nothing_about_entities_is_readable_without_a_token(String path) {
-        requireChallenge(EDGE.get(path), "Bearer");
-        requireChallenge(EDGE.get(path, "Authorization", "Basic YTpi"), "Bearer");
-        requireChallenge(EDGE.get(path, "Authorization", "Bearer x.y.z"), "Bearer error=\"invalid_token\"");
-        assertThat(EDGE.get(path, "Authorization", bearer("alice")).statusCode())
+        requireChallenge(SERVER.get(path), "Bearer");
+        requireChallenge(SERVER.get(path, "Authorization", "Basic YTpi"), "Bearer");
+        requireChallenge(SERVER.get(path, "Authorization", "Bearer x.y.z"), "Bearer error=\"invalid_token\"");
+        assertThat(SERVER.get(path, "Authorization", bearer("alice")).statusCode())
                 .isIn(200, 404);
     }
 
@@ -56,29 +56,29 @@ class SignInIT {
         assertThat(answer.statusCode()).isEqualTo(401);
         assertThat(answer.headers().firstValue("WWW-Authenticate")).contains(challenge);
         assertThat(answer.body()).contains("\"code\":\"unauthenticated\"", "\"retryable\":false");
-        assertThat(EDGE.entities.attempts()).isEmpty();
+        assertThat(SERVER.entities.attempts()).isEmpty();
     }
 
     @Test
     void a_command_without_a_token_has_no_effect_and_the_connection_remains_usable() {
         var body = "{\"amount\": 1}" + " ".repeat(100_000);
-        for (var i = 0; i < 3; i++) requireChallenge(EDGE.post("/wallet/a/deposit", body), "Bearer");
-        requireChallenge(EDGE.delete("/wallet/a"), "Bearer");
-        assertThat(EDGE.post("/wallet/a/deposit", "{}", "Authorization", bearer("alice"))
+        for (var i = 0; i < 3; i++) requireChallenge(SERVER.post("/wallet/a/deposit", body), "Bearer");
+        requireChallenge(SERVER.delete("/wallet/a"), "Bearer");
+        assertThat(SERVER.post("/wallet/a/deposit", "{}", "Authorization", bearer("alice"))
                         .statusCode())
                 .isEqualTo(200);
     }
 
     @Test
     void pages_for_developers_stay_open() {
-        assertThat(EDGE.get("/openapi.json").statusCode()).isEqualTo(200);
-        assertThat(EDGE.options("/wallet/a").statusCode()).isEqualTo(204);
-        assertThat(EDGE.contract
+        assertThat(SERVER.get("/openapi.json").statusCode()).isEqualTo(200);
+        assertThat(SERVER.options("/wallet/a").statusCode()).isEqualTo(204);
+        assertThat(SERVER.contract
                         .document()
                         .at("/components/securitySchemes/token/scheme")
                         .asText())
                 .isEqualTo("bearer");
-        assertThat(EDGE.contract.document().at("/security/0").has("token")).isTrue();
+        assertThat(SERVER.contract.document().at("/security/0").has("token")).isTrue();
     }
 
     @Test
@@ -87,9 +87,9 @@ class SignInIT {
         var expires = Date.from(Instant.now().minusSeconds(27));
         var token =
                 PROVIDER.sign(PROVIDER.claims("alice").expirationTime(expires).build());
-        var stream = EDGE.get("/wallet/a/events", "Accept", "text/event-stream", "Authorization", "Bearer " + token);
+        var stream = SERVER.get("/wallet/a/events", "Accept", "text/event-stream", "Authorization", "Bearer " + token);
         assertThat(stream.statusCode()).isEqualTo(200);
-        assertThat(EDGE.get("/wallet/a/events", "Authorization", "Bearer " + token)
+        assertThat(SERVER.get("/wallet/a/events", "Authorization", "Bearer " + token)
                         .statusCode())
                 .isEqualTo(401);
     }
@@ -97,7 +97,7 @@ class SignInIT {
     @Test
     void a_token_signed_with_a_new_key_waits_for_that_key() {
         PROVIDER.rotate();
-        assertThat(EDGE.post("/wallet/a/deposit", "{}", "Authorization", bearer("carol"))
+        assertThat(SERVER.post("/wallet/a/deposit", "{}", "Authorization", bearer("carol"))
                         .statusCode())
                 .isEqualTo(200);
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Many begin to follow while others write as fast as they can: what is sent fits together, for each of them. */
+/** Starts many streams during writes at full speed. In each stream, the snapshot and the events must be consistent. */
 @Timeout(60)
 final class SnapshotRaceIT {
     private static final String ID = WalletHistory.REAL + "hot";
@@ -31,18 +31,18 @@ final class SnapshotRaceIT {
     private final AtomicInteger deposits = new AtomicInteger();
 
     @Test
-    void each_reader_sees_what_the_events_up_to_a_revision_make_and_then_each_event_once() throws Exception {
-        try (var edge = new TestEdge("")) {
-            for (var n = 0; n < WRITERS; n++) threads.execute(() -> write(edge));
+    void each_reader_gets_the_state_at_a_revision_and_then_each_event_once() throws Exception {
+        try (var server = new TestHttpServer("")) {
+            for (var n = 0; n < WRITERS; n++) threads.execute(() -> write(server));
             var readers = new ArrayList<CompletableFuture<List<View>>>();
             for (var n = 0; n < READERS; n++)
-                readers.add(CompletableFuture.supplyAsync(() -> readViews(edge), threads)
+                readers.add(CompletableFuture.supplyAsync(() -> readViews(server), threads)
                         .whenComplete((views, failure) -> reading.decrementAndGet()));
             var views = readers.stream()
                     .flatMap(reader -> reader.orTimeout(50, TimeUnit.SECONDS).join().stream())
                     .toList();
 
-            var balances = balances(edge);
+            var balances = balances(server);
             assertThat(views).hasSize(READERS * VIEWS_EACH).allSatisfy(view -> view.requireFitting(balances));
             assertThat(views.stream().map(View::revision).distinct().count())
                     .as("different moments, with %s deposits", deposits)
@@ -53,21 +53,21 @@ final class SnapshotRaceIT {
         }
     }
 
-    private void write(TestEdge edge) {
+    private void write(TestHttpServer server) {
         while (reading.get() > 0 && deposits.incrementAndGet() < DEPOSITS_MAX) {
             var amount = ThreadLocalRandom.current().nextInt(1, 1_000);
-            edge.post("/wallet/" + ID + "/deposit", "{\"amount\":" + amount + "}");
+            server.post("/wallet/" + ID + "/deposit", "{\"amount\":" + amount + "}");
         }
     }
 
-    private static List<View> readViews(TestEdge edge) {
+    private static List<View> readViews(TestHttpServer server) {
         var views = new ArrayList<View>();
-        while (views.size() < VIEWS_EACH) views.add(view(edge));
+        while (views.size() < VIEWS_EACH) views.add(view(server));
         return views;
     }
 
-    private static View view(TestEdge edge) {
-        try (var lines = SnapshotIT.read(edge, "/wallet/" + ID)) {
+    private static View view(TestHttpServer server) {
+        try (var lines = SnapshotIT.read(server, "/wallet/" + ID)) {
             var data = lines.filter(line -> line.startsWith("data: "))
                     .limit(EVENTS_EACH + 1)
                     .map(line -> ContractCheck.read(line.substring("data: ".length())))
@@ -89,10 +89,10 @@ final class SnapshotRaceIT {
         }
     }
 
-    /** By revision, from what is stored. */
-    private static List<Long> balances(TestEdge edge) throws IOException {
+    /** Returns the balances by revision, computed from the stored events. */
+    private static List<Long> balances(TestHttpServer server) throws IOException {
         var balances = new ArrayList<>(List.of(0L));
-        for (var stored : edge.entities.events(ID, 0, Integer.MAX_VALUE >> 1))
+        for (var stored : server.entities.events(ID, 0, Integer.MAX_VALUE >> 1))
             balances.add(balances.get(balances.size() - 1)
                     + WalletEvent.parseFrom(stored.getPayload()).getDeposited().getAmount());
         return balances;

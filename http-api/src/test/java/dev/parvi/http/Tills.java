@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Entity types with paths of their authors'; wallets by other names. */
+/** Entity types with custom paths. They behave like wallets. */
 final class Tills {
     private static final Map<String, EntityType.Method> METHODS = Map.of(
             "Deposit",

@@ -41,7 +41,7 @@ class TlsIT {
     private Path folder;
 
     private final CertificateAuthority authority = CertificateAuthority.create("test authority");
-    private @Nullable TestEdge edge;
+    private @Nullable TestHttpServer server;
     private TlsFolder alice;
 
     @BeforeEach
@@ -53,20 +53,20 @@ class TlsIT {
 
     @AfterEach
     void stop() {
-        if (edge != null) edge.close();
+        if (server != null) server.close();
     }
 
     private void start(String clientCertificates) {
-        edge = new TestEdge("parvi.http { body-bytes-max = 2MiB, tls { folder = \"" + folder.resolve("server")
+        server = new TestHttpServer("parvi.http { body-bytes-max = 2MiB, tls { folder = \"" + folder.resolve("server")
                 + "\", client-certificates = " + clientCertificates + " } }");
     }
 
-    private TestEdge server() {
-        return Objects.requireNonNull(edge);
+    private TestHttpServer server() {
+        return Objects.requireNonNull(server);
     }
 
     private HttpResponse<String> send(HttpClient client, String path, String body, String... headers) {
-        var uri = URI.create("https://localhost:" + server().edge.address().getPort() + path);
+        var uri = URI.create("https://localhost:" + server().api.address().getPort() + path);
         var request = HttpRequest.newBuilder(uri)
                 .timeout(Duration.ofSeconds(30))
                 .headers(headers.length == 0 ? new String[] {"X-Test", "true"} : headers);
@@ -152,7 +152,7 @@ class TlsIT {
     private int statusOnNewConnection() {
         var sockets = alice.context().getSocketFactory();
         try (var socket =
-                sockets.createSocket("127.0.0.1", server().edge.address().getPort())) {
+                sockets.createSocket("127.0.0.1", server().api.address().getPort())) {
             socket.getOutputStream()
                     .write("GET /wallet/a HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n".getBytes(US_ASCII));
             var response = new String(socket.getInputStream().readAllBytes(), US_ASCII);
@@ -203,7 +203,7 @@ class TlsIT {
         var sockets = alice.context().getSocketFactory();
         for (var cipher : List.of("TLS_RSA_WITH_AES_128_CBC_SHA", "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA")) {
             try (var socket = (SSLSocket)
-                    sockets.createSocket("127.0.0.1", server().edge.address().getPort())) {
+                    sockets.createSocket("127.0.0.1", server().api.address().getPort())) {
                 socket.setEnabledProtocols(new String[] {"TLSv1.2"});
                 socket.setEnabledCipherSuites(new String[] {cipher});
                 assertThatThrownBy(socket::startHandshake).isInstanceOf(IOException.class);
@@ -219,7 +219,7 @@ class TlsIT {
 
     @Test
     void a_wrong_folder_is_named() {
-        assertThatThrownBy(() -> new TestEdge("parvi.http.tls.folder = /missing"))
+        assertThatThrownBy(() -> new TestHttpServer("parvi.http.tls.folder = /missing"))
                 .hasMessage("parvi.http.tls: /missing/tls.crt does not exist");
     }
 }

@@ -19,12 +19,12 @@ import dev.parvi.http.proto.WalletState;
 import java.util.List;
 import java.util.Objects;
 
-/** What the generator would write and an author would extend, in one. */
+/** Combines the class that the generator would write with the subclass of an author. */
 final class WalletEntity extends Entity<WalletState, WalletEvent> {
-    /** Whose name begins so does not tell its balance. */
+    /** Wallets with this id prefix reject queries for their balance. */
     static final String SHY = "shy-";
 
-    /** Whose name begins so reads the time for each reply. */
+    /** Wallets with this id prefix read the time for each reply. */
     static final String TIMELY = "timely-";
 
     static final EntityType<WalletState, WalletEvent> TYPE = EntityType.of(
@@ -78,7 +78,7 @@ final class WalletEntity extends Entity<WalletState, WalletEvent> {
         };
     }
 
-    /** The colour of the nested message goes through the setter that most authors use, which takes no number without a name. */
+    /** Sets the colour of the nested message with the usual enum setter, which rejects unknown numbers. */
     private static Everything painted(Everything request) {
         return request.getNested().getColourValue() != 0
                 ? request.toBuilder().setColour(request.getNested().getColour()).build()

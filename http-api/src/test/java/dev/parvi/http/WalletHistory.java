@@ -57,7 +57,7 @@ final class WalletHistory implements EntityHistory {
 
     @Override
     public CompletableFuture<List<PastEvent>> read(EntityType<?, ?> type, String id, long beyond, int max) {
-        if (id.startsWith("broken")) return CompletableFuture.failedFuture(new NotServing("the store is away"));
+        if (id.startsWith("broken")) return CompletableFuture.failedFuture(new NotServing("the store is unavailable"));
         if (id.startsWith(REAL)) return CompletableFuture.completedFuture(real(id, beyond, max));
         return CompletableFuture.completedFuture(LongStream.rangeClosed(beyond + 1, EVENTS)
                 .limit(max)
@@ -74,7 +74,7 @@ final class WalletHistory implements EntityHistory {
     private CompletableFuture<Long> awaitReal(String id, long beyond, long untilNanos) {
         var head = entities.head(id);
         if (head > beyond || System.nanoTime() - untilNanos >= 0) return CompletableFuture.completedFuture(head);
-        // In the thread of the timer: on two cores, each pause would start a thread otherwise.
+        // Runs in the thread of the timer: on two cores, each pause would start a thread otherwise.
         var pause = CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run);
         return CompletableFuture.runAsync(() -> {}, pause).thenCompose(paused -> awaitReal(id, beyond, untilNanos));
     }
@@ -104,7 +104,7 @@ final class WalletHistory implements EntityHistory {
         if (cursor.equals("behind") || cursor.equals("end"))
             return CompletableFuture.completedFuture(new Changes(List.of(), cursor, true));
         return CompletableFuture.failedFuture(
-                Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "cursor", "is none of ours"));
+                Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "cursor", "is not a valid cursor"));
     }
 
     @Override
@@ -116,7 +116,7 @@ final class WalletHistory implements EntityHistory {
     public CompletableFuture<Optional<PastCommand>> outcome(EntityType<?, ?> type, String id, String key) {
         if (id.equals("frozen")) return new CompletableFuture<>();
         if (id.equals("mistaken")) return CompletableFuture.failedFuture(new IllegalStateException("on purpose"));
-        if (id.startsWith("broken")) return CompletableFuture.failedFuture(new NotServing("the store is away"));
+        if (id.startsWith("broken")) return CompletableFuture.failedFuture(new NotServing("the store is unavailable"));
         return CompletableFuture.completedFuture(entities.outcome(id, key).map(known -> past(type, known)));
     }
 
@@ -128,19 +128,19 @@ final class WalletHistory implements EntityHistory {
                     known.getRevision(),
                     Instant.ofEpochMilli(known.getTimeMillis()),
                     known.getMethod(),
-                    // What a later release no longer reads.
+                    // Simulates a reply that a later release cannot read.
                     known.getIdempotencyKey().equals("of an older release") ? null : reply);
         } catch (InvalidProtocolBufferException damaged) {
             throw new AssertionError(damaged);
         }
     }
 
-    /** In the order of the ids; the cursor is the last one, in angle brackets. */
+    /** Lists entities in the order of their ids. The cursor is the last id, in angle brackets. */
     @Override
     public CompletableFuture<Listed> entities(EntityType<?, ?> type, String prefix, String cursor, int max) {
         if (!cursor.isEmpty() && !cursor.matches("<.*>"))
             return CompletableFuture.failedFuture(
-                    Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "cursor", "is none of ours"));
+                    Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "cursor", "is not a valid cursor"));
         var behind = cursor.isEmpty() ? "" : cursor.substring(1, cursor.length() - 1);
         var found = entities.heads().entrySet().stream()
                 .filter(entity -> entity.getKey().startsWith(prefix))
@@ -212,7 +212,7 @@ final class WalletHistory implements EntityHistory {
     }
 
     private static WalletEvent.Builder kept() {
-        // Longer than a request's may be, and with a field of each kind.
+        // Exceeds the length that a request allows, and has a field of each kind.
         return WalletEvent.newBuilder()
                 .setKept(Everything.newBuilder()
                         .setRenamed("x".repeat(60))

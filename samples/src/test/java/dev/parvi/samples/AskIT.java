@@ -53,9 +53,9 @@ final class AskIT {
 
     @Test
     void the_shards_of_a_node_are_printed_with_their_entities_in_memory() throws IOException {
-        var told = TestNode.send("GET", node.managementUrl() + "/shards", "").body();
+        var printed = TestNode.send("GET", node.managementUrl() + "/shards", "").body();
 
-        assertThat(told)
+        assertThat(printed)
                 .contains("\"shards\":128", "\"management\":\"" + node.managementUrl() + "\"")
                 .containsPattern("\"entityType\":\"account\",\"entities\":\\{[^}]*\"\\d+\":1")
                 .contains("\"silent\":[]");
@@ -63,9 +63,9 @@ final class AskIT {
 
     @Test
     void an_entity_is_explained_by_a_node_of_the_data_folder() {
-        var told = run(OK, new ExplainCommand(), "account/al ice", "--data", data.toString());
+        var printed = run(OK, new ExplainCommand(), "account/al ice", "--data", data.toString());
 
-        assertThat(told)
+        assertThat(printed)
                 .startsWith("account/al ice is in memory on node (" + node.managementUrl() + "), at revision 2.")
                 .containsPattern("shard +\\d+ of 128, by the hash of its id; on node \\(http")
                 .containsPattern("stored +revision 2; no snapshot")
@@ -119,20 +119,20 @@ final class AskIT {
     }
 
     private static String run(int code, Object command, String... arguments) {
-        var told = new ByteArrayOutputStream();
+        var printed = new ByteArrayOutputStream();
         var out = System.out;
         var err = System.err;
-        var captured = new PrintStream(told, true, StandardCharsets.UTF_8);
+        var captured = new PrintStream(printed, true, StandardCharsets.UTF_8);
         System.setOut(captured);
         System.setErr(captured);
         try {
             assertThat(Parvi.execute(command, arguments))
-                    .as(told.toString(StandardCharsets.UTF_8))
+                    .as(printed.toString(StandardCharsets.UTF_8))
                     .isEqualTo(code);
         } finally {
             System.setOut(out);
             System.setErr(err);
         }
-        return told.toString(StandardCharsets.UTF_8);
+        return printed.toString(StandardCharsets.UTF_8);
     }
 }

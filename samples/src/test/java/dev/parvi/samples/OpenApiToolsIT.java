@@ -139,10 +139,10 @@ final class OpenApiToolsIT {
             var classPath = String.join(
                     File.pathSeparator, jars(false).stream().map(Path::toString).toList());
             var options = List.of("-proc:none", "-nowarn", "-d", classes.toString(), "-cp", classPath);
-            var told = new StringWriter();
-            var isDone = compiler.getTask(told, files, null, options, null, files.getJavaFileObjectsFromPaths(all))
+            var diagnostics = new StringWriter();
+            var isDone = compiler.getTask(diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(all))
                     .call();
-            assertThat(isDone).as(told.toString()).isTrue();
+            assertThat(isDone).as(diagnostics.toString()).isTrue();
         }
         return classes;
     }

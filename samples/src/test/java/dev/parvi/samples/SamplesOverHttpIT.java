@@ -127,7 +127,7 @@ final class SamplesOverHttpIT {
     }
 
     @Test
-    void free_nights_are_never_unchanged_because_a_hold_ends_by_itself() throws IOException, InterruptedException {
+    void free_nights_are_never_a_304_because_holds_expire() throws IOException, InterruptedException {
         RoomHttpClient.of(parvi, "lakeview-4").hold(hold("b1")).send();
 
         for (var each : cluster.nodes()) {

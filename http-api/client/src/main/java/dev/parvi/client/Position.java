@@ -48,8 +48,7 @@ interface Position<E> {
             var event = reader.read(frame.data(), "");
             var next = event.revision();
             // If the first events were deleted, a history starts with the first remaining one. After a deletion,
-            // earlier events no longer
-            // exist. Only in these cases may revisions be missing.
+            // earlier events no longer exist. Only in these cases may revisions be missing.
             var mayHaveGap = revision == 0 || event.isDeleted();
             if (next <= revision || next > revision + 1 && !mayHaveGap)
                 throw Json.foreign("revision " + next + " of " + event.id() + " came after " + revision

@@ -77,7 +77,7 @@ class ChosenPathsIT {
     }
 
     @Test
-    void without_a_body_all_is_in_path_and_query() {
+    void without_a_body_all_fields_are_in_path_and_query() {
         try (var server = HostileServer.playing(balance(1, 1));
                 var parvi = ParviClient.connect(server.url())) {
             var box = Box.newBuilder().setColour(Colour.RED).addTags("t").build();
@@ -102,7 +102,7 @@ class ChosenPathsIT {
     }
 
     @Test
-    void values_that_do_not_fit_are_not_sent() {
+    void values_that_do_not_match_the_path_are_not_sent() {
         try (var server = HostileServer.playing(balance(1, 1));
                 var parvi = ParviClient.connect(server.url())) {
             var vault = VaultHttpClient.of(parvi, "v1");

@@ -14,7 +14,7 @@ final class ClientOptionsTest {
     private static final ClientOptions OPTIONS = ClientOptions.of(URI.create("http://127.0.0.1:8080"));
 
     @Test
-    void the_defaults() {
+    void options_have_defaults() {
         assertThat(OPTIONS.timeout()).isEqualTo(Duration.ofSeconds(10));
         assertThat(OPTIONS.connectTimeout()).isEqualTo(Duration.ofSeconds(2));
         assertThat(OPTIONS.silenceMax()).isEqualTo(Duration.ofSeconds(40));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 final class EventsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final String SOON = "retry: 20\n\n";
 
     @Test
@@ -73,7 +73,7 @@ final class EventsIT {
                 var parvi = ParviClient.connect(server.url())) {
             var seen = follow(parvi, 0);
 
-            await().atMost(PATIENCE).until(() -> seen.size() == 5);
+            await().atMost(TIMEOUT).until(() -> seen.size() == 5);
             assertThat(revisions(seen)).containsExactly(1L, 2L, 3L, 4L, 5L);
             assertThat(server.headers("Last-event-id")).containsExactly("0", "2", "3", "3", "3", "3");
             assertThat(seen.failure()).isNotDone();
@@ -86,7 +86,7 @@ final class EventsIT {
                 var parvi = ParviClient.connect(server.url())) {
             var seen = follow(parvi, 0);
 
-            await().atMost(PATIENCE).until(() -> seen.size() == 2);
+            await().atMost(TIMEOUT).until(() -> seen.size() == 2);
             var gap =
                     server.received().get(1).nanos() - server.received().get(0).nanos();
             // Without a reconnection time from the server, the client would wait for one second.
@@ -156,7 +156,7 @@ final class EventsIT {
                 var parvi = ParviClient.connect(ClientOptions.of(server.url()).withSilenceMax(Duration.ofSeconds(3)))) {
             var seen = follow(parvi, 0);
 
-            await().atMost(PATIENCE).until(() -> revisions(seen).equals(List.of(1L, 2L)));
+            await().atMost(TIMEOUT).until(() -> revisions(seen).equals(List.of(1L, 2L)));
             var gap =
                     server.received().get(1).nanos() - server.received().get(0).nanos();
             assertThat(Duration.ofNanos(gap)).isGreaterThan(Duration.ofMillis(35 * 100 + 2_500));
@@ -186,10 +186,10 @@ final class EventsIT {
             assertThat(revisions(seen)).hasSize(10);
             assertThat(sent.get() * event(100_000).length()).isLessThan(16L << 20);
 
-            // More than is under way.
+            // More than is in transit.
             var all = sent.get() + 10;
             seen.subscription().request(all - 10);
-            await().atMost(PATIENCE).until(() -> seen.size() == all);
+            await().atMost(TIMEOUT).until(() -> seen.size() == all);
             assertThat(revisions(seen))
                     .isEqualTo(LongStream.rangeClosed(1, all).boxed().toList());
             assertThat(server.received()).hasSize(1);
@@ -217,7 +217,7 @@ final class EventsIT {
             await().until(() -> seen.size() == 1);
             seen.subscription().cancel();
 
-            assertThat(cut).succeedsWithin(PATIENCE);
+            assertThat(cut).succeedsWithin(TIMEOUT);
             assertThat(server.received()).hasSize(1);
         }
     }
@@ -273,7 +273,7 @@ final class EventsIT {
                 public void onComplete() {}
             });
 
-            assertThat(thrown).succeedsWithin(PATIENCE);
+            assertThat(thrown).succeedsWithin(TIMEOUT);
             await().during(Duration.ofMillis(300)).until(() -> calls.get() <= 1);
             assertThat(calls).hasValue(1);
             assertThat(thrown.join()).hasMessage("thrown by the test");

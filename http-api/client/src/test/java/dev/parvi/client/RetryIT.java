@@ -371,7 +371,7 @@ final class RetryIT {
         return nodes;
     }
 
-    /** A port that nobody listens on, and that nobody else gets during the test. */
+    /** A port without a listener, reserved for the duration of the test. */
     private URI dead() throws IOException {
         var socket = new Socket();
         taken.add(socket);

@@ -18,7 +18,7 @@ final class SseParserTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\n", "\r\n", "\r"})
-    void it_does_not_matter_how_the_bytes_arrive(String end) {
+    void the_result_does_not_depend_on_chunk_boundaries(String end) {
         var text =
                 "retry: 250||: a comment|id: 7|data: größe|data:  2|||id:8|data|future: x||data:9||id: lost|data: lost"
                         .replace("|", end);

@@ -18,7 +18,7 @@ final class AdaptiveLimit {
     private long windowEndNanos;
     private int answers;
     private int late;
-    private int mostAtWork;
+    private int runningMax;
 
     AdaptiveLimit(AdmissionSettings settings, long nowNanos) {
         this.min = settings.requestsMin();
@@ -35,25 +35,25 @@ final class AdaptiveLimit {
     /**
      * Adds the latency of a response.
      *
-     * @param atWork the number of concurrent requests
+     * @param running the number of concurrent requests
      */
-    synchronized void sample(long nowNanos, long tookNanos, int atWork) {
+    synchronized void sample(long nowNanos, long tookNanos, int running) {
         answers++;
         if (tookNanos > targetNanos) late++;
-        mostAtWork = Math.max(mostAtWork, atWork);
+        runningMax = Math.max(runningMax, running);
         if (nowNanos - windowEndNanos < 0) return;
         limit = next();
         windowEndNanos = nowNanos + WINDOW_NANOS;
         answers = 0;
         late = 0;
-        mostAtWork = 0;
+        runningMax = 0;
     }
 
     /** If only a few requests run, their latency has other reasons than the load. */
     private int next() {
         var isLate = late * LATE_SHARE > answers;
-        if (isLate && mostAtWork <= min) return limit;
-        if (isLate) return Math.max(min, (int) (Math.min(limit, mostAtWork) * BACKOFF));
+        if (isLate && runningMax <= min) return limit;
+        if (isLate) return Math.max(min, (int) (Math.min(limit, runningMax) * BACKOFF));
         return Math.min(max, limit + Math.max(1, (int) Math.sqrt(limit)));
     }
 }

@@ -67,7 +67,7 @@ public final class Admission {
         requireNoWait(
                 rates.take(caller, System.nanoTime()),
                 Reason.CALLER_RATE,
-                "you send more than " + Rates.words(max) + " requests per second; slow down");
+                "you send more than " + Rates.format(max) + " requests per second; slow down");
     }
 
     /** Counts a command for this entity. Throws {@link NotAdmitted} if the entity exceeds its rate. */
@@ -76,7 +76,7 @@ public final class Admission {
         requireNoWait(
                 entities.take(entity, System.nanoTime()),
                 Reason.ENTITY_RATE,
-                "this entity accepts " + Rates.words(settings.entityRateMax()) + " commands per second; slow down");
+                "this entity accepts " + Rates.format(settings.entityRateMax()) + " commands per second; slow down");
     }
 
     private void requireNoWait(long waitNanos, Reason reason, String message) {
@@ -86,17 +86,17 @@ public final class Admission {
     }
 
     /** Throws {@link NotAdmitted} if neither a slot nor a place in the queue is available. Called before a body is read. */
-    public void requireRoom() {
-        if (!limiter.hasRoom()) throw overloaded();
+    public void requireCapacity() {
+        if (!limiter.hasCapacity()) throw overloaded();
     }
 
     /**
-     * Accepts a request. Calls {@code onPlace} once with a permit, immediately or within the maximum wait of the queue and the client's
+     * Accepts a request. Calls {@code onPermit} once with a permit, immediately or within the maximum wait of the queue and the client's
      * timeout, and otherwise {@code onRefused}.
      */
-    public void enter(Work work, Duration maxWait, Consumer<Permit> onPlace, Consumer<NotAdmitted> onRefused) {
+    public void enter(Work work, Duration maxWait, Consumer<Permit> onPermit, Consumer<NotAdmitted> onRefused) {
         var isTimed = work == Work.TIMED;
-        if (!limiter.enter(isTimed, System.nanoTime(), maxWait, onPlace, () -> onRefused.accept(overloaded())))
+        if (!limiter.enter(isTimed, System.nanoTime(), maxWait, onPermit, () -> onRefused.accept(overloaded())))
             onRefused.accept(overloaded());
     }
 

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connection implements Client {
     /** Closes the connection in its stage. */
-    interface Cutter {
+    interface Closer {
         void cut(Reason reason);
     }
 
-    private enum Turn {
+    private enum Phase {
         /** The client must send the head of a request. */
         HEAD,
         /** The client must send the rest of a body. */
@@ -42,8 +42,8 @@ final class Connection implements Client {
     private final Source source;
     private final ConnectionSettings settings;
     private final AtomicReference<@Nullable Reason> end = new AtomicReference<>();
-    private volatile @Nullable Cutter cutter;
-    private volatile Turn turn = Turn.HEAD;
+    private volatile @Nullable Closer closer;
+    private volatile Phase phase = Phase.HEAD;
     private volatile long sinceNanos;
     private volatile long writingSinceNanos = NOT_WRITING;
     private volatile int writingBytes;
@@ -67,50 +67,53 @@ final class Connection implements Client {
         return source;
     }
 
-    /** Registers the action that closes the connection. Runs it immediately if the connection was condemned before. */
-    void onCut(Cutter newCutter) {
-        cutter = newCutter;
+    /**
+     * Registers the action that closes the connection. Runs it immediately if the connection is already marked for
+     * closing.
+     */
+    void onCut(Closer newCloser) {
+        closer = newCloser;
         var reason = end.get();
-        if (reason != null) newCutter.cut(reason);
+        if (reason != null) newCloser.cut(reason);
     }
 
     /** Marks the connection for closing. Returns true for the first call only. */
-    boolean condemn(Reason reason) {
+    boolean markForClosing(Reason reason) {
         return end.compareAndSet(null, reason);
     }
 
     /** Closes a connection that was marked. */
     void cut() {
-        var newCutter = cutter;
+        var newCloser = closer;
         var reason = end.get();
-        if (newCutter != null && reason != null) newCutter.cut(reason);
+        if (newCloser != null && reason != null) newCloser.cut(reason);
     }
 
     void received() {
-        if (turn == Turn.IDLE) turnTo(Turn.HEAD);
+        if (phase == Phase.IDLE) enterPhase(Phase.HEAD);
     }
 
     void requested(boolean isWhole) {
         open++;
-        turnTo(isWhole ? Turn.NODE : Turn.BODY);
+        enterPhase(isWhole ? Phase.NODE : Phase.BODY);
     }
 
     @Override
     public void bodyArrived() {
-        if (turn == Turn.BODY) turnTo(Turn.NODE);
+        if (phase == Phase.BODY) enterPhase(Phase.NODE);
     }
 
     void answered(boolean goesOn) {
         open--;
-        if (goesOn) turnTo(Turn.STREAM);
-        else if (open == 0) turnTo(Turn.IDLE);
+        if (goesOn) enterPhase(Phase.STREAM);
+        else if (open == 0) enterPhase(Phase.IDLE);
     }
 
     void writing(int bytes) {
         writingBytes = bytes;
         var now = System.nanoTime();
         writingSinceNanos = now == NOT_WRITING ? 1 : now;
-        if (turn == Turn.STREAM) sinceNanos = now;
+        if (phase == Phase.STREAM) sinceNanos = now;
         scale.add(bytes);
     }
 
@@ -134,19 +137,19 @@ final class Connection implements Client {
     }
 
     void lingers() {
-        turnTo(Turn.LINGER);
+        enterPhase(Phase.LINGER);
     }
 
     /** Writes the time before the state, so that a thread that reads them in the opposite order never sees an older time. */
-    private void turnTo(Turn next) {
+    private void enterPhase(Phase next) {
         sinceNanos = System.nanoTime();
-        turn = next;
+        phase = next;
     }
 
     /** Returns why this connection should be closed now, or null. */
     @Nullable
     Reason overdue(long nowNanos, TimeLimits limits) {
-        var current = turn;
+        var current = phase;
         var waited = nowNanos - sinceNanos;
         var writing = writingSinceNanos;
         if (writing != NOT_WRITING && nowNanos - writing > answerNanos(current)) return Reason.SLOW_ANSWER;
@@ -159,8 +162,8 @@ final class Connection implements Client {
     }
 
     /** The reader of a stream may pause and then continue. */
-    private long answerNanos(Turn current) {
-        if (current == Turn.STREAM)
+    private long answerNanos(Phase current) {
+        if (current == Phase.STREAM)
             return Math.min(STREAM_REST_NANOS, settings.idleTimeout().toNanos());
         return settings.answerTimeout()
                 .plus(Duration.ofSeconds(writingBytes / settings.answerRateMin()))
@@ -174,7 +177,7 @@ final class Connection implements Client {
     long sheddable(long nowNanos) {
         var waited = Math.max(0, nowNanos - sinceNanos);
         var writing = writingSinceNanos;
-        return switch (turn) {
+        return switch (phase) {
             case HEAD, BODY, LINGER -> Long.MAX_VALUE / 2 + waited;
             case IDLE -> writing == NOT_WRITING ? waited : Long.MAX_VALUE / 2 + Math.max(0, nowNanos - writing);
             case NODE, STREAM -> -1;

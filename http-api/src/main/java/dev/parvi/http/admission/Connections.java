@@ -58,7 +58,7 @@ final class Connections {
             counters.count(Reason.CONNECTIONS_MAX);
             return null;
         }
-        var connection = new Connection(address, settings, this::weigh, nowNanos);
+        var connection = new Connection(address, settings, this::addUnreadBytes, nowNanos);
         size.incrementAndGet();
         if (max > 0) bySource.merge(source, 1, Integer::sum);
         all.add(connection);
@@ -97,7 +97,7 @@ final class Connections {
     }
 
     /** Unread responses are held in memory. If all of them together exceed the limit, the connections of the slowest readers are closed. */
-    private void weigh(int bytes) {
+    private void addUnreadBytes(int bytes) {
         if (unreadBytes.addAndGet(bytes) <= settings.answersBytesMax() || bytes <= 0) return;
         var now = System.nanoTime();
         var readers = all.stream()
@@ -128,7 +128,7 @@ final class Connections {
     }
 
     private void cut(Connection connection, Reason reason) {
-        if (!connection.condemn(reason)) return;
+        if (!connection.markForClosing(reason)) return;
         counters.count(reason);
         leave(connection);
         connection.cut();

@@ -33,9 +33,10 @@ public record Proxies(List<Network> networks, String header) {
     }
 
     /**
-     * Returns the address of a client: the last one on the way that belongs to no proxy. What comes before it in the header may be invented.
+     * Returns the address of a client: the last one in the chain that is not a trusted proxy. Earlier entries of the
+     * header may be forged.
      *
-     * @param connected the address from which the connection comes
+     * @param connected the remote address of the connection
      * @param forwarded all values of the header, separated by commas; empty if there are none
      */
     public InetAddress clientOf(InetAddress connected, String forwarded) {
@@ -66,7 +67,7 @@ public record Proxies(List<Network> networks, String header) {
                 : text.indexOf(':') == text.lastIndexOf(':') ? text.split(":", 2)[0] : text;
         if (!IPV4.matcher(host).matches() && !IPV6.matcher(host).matches()) return Optional.empty();
         try {
-            // In brackets, an invalid IPv6 address is no name.
+            // Brackets prevent an invalid IPv6 address from being resolved as a name.
             return Optional.of(InetAddress.getByName(host.contains(":") ? "[" + host + "]" : host));
         } catch (UnknownHostException invalid) {
             return Optional.empty();

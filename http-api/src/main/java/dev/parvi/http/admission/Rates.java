@@ -61,7 +61,7 @@ final class Rates<K> {
         return size;
     }
 
-    static String words(double rate) {
+    static String format(double rate) {
         return rate == Math.rint(rate) ? Long.toString((long) rate) : Double.toString(rate);
     }
 

@@ -20,7 +20,7 @@ final class RequestLimiter {
     private final Executor executor;
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
     private int requests;
-    private int atWork;
+    private int running;
 
     RequestLimiter(AdmissionSettings settings, AdaptiveLimit limit, Executor executor) {
         this.requestsMax = settings.requestsMax() + settings.queueMax();
@@ -34,23 +34,23 @@ final class RequestLimiter {
      * Starts the request now in the caller's thread, or later in another one. Returns false if neither a slot nor a place in the queue is
      * available.
      */
-    boolean enter(boolean isTimed, long nowNanos, Duration maxWait, Consumer<Permit> onPlace, Runnable onRefused) {
+    boolean enter(boolean isTimed, long nowNanos, Duration maxWait, Consumer<Permit> onPermit, Runnable onRefused) {
         synchronized (this) {
-            if (!hasRoom()) return false;
+            if (!hasCapacity()) return false;
             requests++;
-            if (atWork >= limit.get()) {
+            if (running >= limit.get()) {
                 var endNanos = nowNanos + Math.min(queueNanos, maxWait.toNanos());
-                queue.addLast(new Waiting(isTimed, endNanos, onPlace, onRefused));
+                queue.addLast(new Waiting(isTimed, endNanos, onPermit, onRefused));
                 return true;
             }
-            atWork++;
+            running++;
         }
-        onPlace.accept(new Permit(this, isTimed, nowNanos));
+        onPermit.accept(new Permit(this, isTimed, nowNanos));
         return true;
     }
 
-    synchronized boolean hasRoom() {
-        return requests < requestsMax && (atWork < limit.get() || queue.size() < queueMax);
+    synchronized boolean hasCapacity() {
+        return requests < requestsMax && (running < limit.get() || queue.size() < queueMax);
     }
 
     /** Rejects requests that have waited too long. */
@@ -68,7 +68,7 @@ final class RequestLimiter {
     void leaveWork() {
         List<Waiting> next;
         synchronized (this) {
-            atWork--;
+            running--;
             next = takeNext();
         }
         begin(next);
@@ -79,8 +79,8 @@ final class RequestLimiter {
         var now = System.nanoTime();
         List<Waiting> next;
         synchronized (this) {
-            if (isTimed) limit.sample(now, now - startedNanos, atWork);
-            atWork--;
+            if (isTimed) limit.sample(now, now - startedNanos, running);
+            running--;
             requests--;
             next = takeNext();
         }
@@ -95,9 +95,9 @@ final class RequestLimiter {
     private List<Waiting> takeNext() {
         if (queue.isEmpty()) return List.of();
         var next = new ArrayList<Waiting>(1);
-        while (atWork < limit.get() && !queue.isEmpty()) {
+        while (running < limit.get() && !queue.isEmpty()) {
             next.add(queue.removeLast());
-            atWork++;
+            running++;
         }
         return next;
     }
@@ -105,12 +105,12 @@ final class RequestLimiter {
     /** Uses another thread, because each response would otherwise start the next request on its own stack. */
     private void begin(List<Waiting> next) {
         for (var waiting : next)
-            executor.execute(() -> waiting.onPlace.accept(new Permit(this, waiting.isTimed, System.nanoTime())));
+            executor.execute(() -> waiting.onPermit.accept(new Permit(this, waiting.isTimed, System.nanoTime())));
     }
 
     synchronized Load load() {
-        return new Load(requests, atWork, queue.size(), limit.get());
+        return new Load(requests, running, queue.size(), limit.get());
     }
 
-    private record Waiting(boolean isTimed, long endNanos, Consumer<Permit> onPlace, Runnable onRefused) {}
+    private record Waiting(boolean isTimed, long endNanos, Consumer<Permit> onPermit, Runnable onRefused) {}
 }

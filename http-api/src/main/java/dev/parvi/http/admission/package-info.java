@@ -13,7 +13,7 @@
  * limit follows latency: it falls by a tenth when more than a tenth of the responses of 100 ms are slower than {@code latency-target}, and
  * otherwise grows by its square root. Excess requests wait up to {@code queue-wait}, newest first, and then get a 503: under lasting overload a
  * first-in-first-out queue serves every client late, and refusing at once only makes clients send the next request. A request that retries
- * because its entity moves gives up its place meanwhile. Lookups in the store hold a place but do not count for latency.
+ * because its entity moves releases its permit meanwhile. Lookups in the store hold a permit but do not count for latency.
  */
 @NullMarked
 package dev.parvi.http.admission;

@@ -83,9 +83,9 @@ final class JsonDecoder {
 
     private void readDocument(JsonParser parser, String root, Reading reading) throws IOException {
         try {
-            if (parser.nextToken() == null) throw new BadValue("the body holds no JSON");
+            if (parser.nextToken() == null) throw new BadValue("the body contains no JSON");
             reading.read(parser);
-            if (parser.nextToken() != null) throw new BadValue("something follows the JSON value");
+            if (parser.nextToken() != null) throw new BadValue("unexpected data follows the JSON value");
         } catch (StreamConstraintsException tooMuch) {
             throw new UnreadableMessage(path(root, parser), excess(parser));
         } catch (JsonProcessingException malformed) {
@@ -104,7 +104,7 @@ final class JsonDecoder {
             }
             case TEXT -> {
                 if (parser.currentToken() != JsonToken.VALUE_STRING)
-                    throw new BadValue("expected a string, not " + inWords(parser.currentToken()));
+                    throw new BadValue("expected a string, not " + describe(parser.currentToken()));
                 WellKnownText.read(parser.getText(), message);
             }
             case TREE -> {
@@ -159,7 +159,7 @@ final class JsonDecoder {
                 return;
             }
             for (var name = content.nextFieldName(); name != null; name = content.nextFieldName()) {
-                if (!name.equals("value")) throw new BadValue("unknown field; known are " + TYPE + ", value");
+                if (!name.equals("value")) throw new BadValue("unknown field; known fields: " + TYPE + ", value");
                 content.nextToken();
                 readMessage(content, type, packed);
             }
@@ -187,7 +187,7 @@ final class JsonDecoder {
 
     private static void requireObject(JsonParser parser) {
         if (parser.currentToken() != JsonToken.START_OBJECT)
-            throw new BadValue("expected an object, not " + inWords(parser.currentToken()));
+            throw new BadValue("expected an object, not " + describe(parser.currentToken()));
     }
 
     private void readFields(JsonParser parser, MessageShape shape, Message.Builder message) throws IOException {
@@ -196,7 +196,7 @@ final class JsonDecoder {
         for (var name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
             var field = shape.field(name);
             if (field == null) throw new BadValue("unknown field; " + shape.fieldNames());
-            if (seen.get(field.ordinal())) throw new BadValue("duplicate field: it is already there by its other name");
+            if (seen.get(field.ordinal())) throw new BadValue("duplicate field: it is already set under its other name");
             seen.set(field.ordinal());
             if (parser.nextToken() == JsonToken.VALUE_NULL && !takesNull(field)) continue;
             requireOneOf(field.descriptor(), message);
@@ -223,7 +223,7 @@ final class JsonDecoder {
 
     private void readList(JsonParser parser, MessageShape.Field field, Message.Builder message) throws IOException {
         if (parser.currentToken() != JsonToken.START_ARRAY)
-            throw new BadValue("expected a list, not " + inWords(parser.currentToken()));
+            throw new BadValue("expected a list, not " + describe(parser.currentToken()));
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             if (parser.currentToken() == JsonToken.VALUE_NULL && !field.takesNull())
                 throw new BadValue("null cannot be an element of a list");
@@ -291,10 +291,10 @@ final class JsonDecoder {
     }
 
     private static BadValue unexpected(FieldDescriptor field, JsonToken token) {
-        return new BadValue("expected " + ScalarText.expected(field) + ", not " + inWords(token));
+        return new BadValue("expected " + ScalarText.expected(field) + ", not " + describe(token));
     }
 
-    private static String inWords(JsonToken token) {
+    private static String describe(JsonToken token) {
         return switch (token) {
             case START_OBJECT -> "an object";
             case START_ARRAY -> "a list";

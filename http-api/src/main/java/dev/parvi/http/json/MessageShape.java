@@ -92,7 +92,7 @@ public final class MessageShape {
     String fieldNames() {
         var names = new TreeSet<String>();
         fields.forEach(field -> names.add(field.descriptor().getJsonName()));
-        return names.isEmpty() ? descriptor.getName() + " has no fields" : "known are " + String.join(", ", names);
+        return names.isEmpty() ? descriptor.getName() + " has no fields" : "known fields: " + String.join(", ", names);
     }
 
     /**
@@ -102,7 +102,7 @@ public final class MessageShape {
      * @param quotedName the JSON name in quotes, with the colon
      * @param message the shape of the message, for message and map fields
      */
-    @SuppressWarnings("ArrayRecordComponent") // written once, compared never
+    @SuppressWarnings("ArrayRecordComponent") // written once and never compared
     record Field(
             int ordinal,
             FieldDescriptor descriptor,
@@ -111,7 +111,7 @@ public final class MessageShape {
 
         /** Returns the shape of a field that contains a message. */
         MessageShape messageShape() {
-            if (message == null) throw new IllegalStateException(descriptor.getFullName() + " is no message");
+            if (message == null) throw new IllegalStateException(descriptor.getFullName() + " is not a message");
             return message;
         }
 

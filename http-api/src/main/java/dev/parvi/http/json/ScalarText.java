@@ -146,7 +146,7 @@ final class ScalarText {
     }
 
     static String string(String text) {
-        if (!Text.isWellFormed(text)) throw new BadValue("half a surrogate pair is no character");
+        if (!Text.isWellFormed(text)) throw new BadValue("half a surrogate pair is not a character");
         return text;
     }
 

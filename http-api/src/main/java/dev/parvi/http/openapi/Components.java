@@ -8,28 +8,28 @@ import java.util.function.Supplier;
 final class Components {
     private final Map<String, Map<String, JsonObject>> sections = new TreeMap<>();
 
-    JsonObject schema(String name, Supplier<JsonObject> made) {
-        return reference("schemas", name, made);
+    JsonObject schema(String name, Supplier<JsonObject> factory) {
+        return reference("schemas", name, factory);
     }
 
-    JsonObject parameter(String name, Supplier<JsonObject> made) {
-        return reference("parameters", name, made);
+    JsonObject parameter(String name, Supplier<JsonObject> factory) {
+        return reference("parameters", name, factory);
     }
 
-    JsonObject header(String name, Supplier<JsonObject> made) {
-        return reference("headers", name, made);
+    JsonObject header(String name, Supplier<JsonObject> factory) {
+        return reference("headers", name, factory);
     }
 
-    JsonObject response(String name, Supplier<JsonObject> made) {
-        return reference("responses", name, made);
+    JsonObject response(String name, Supplier<JsonObject> factory) {
+        return reference("responses", name, factory);
     }
 
-    private JsonObject reference(String kind, String name, Supplier<JsonObject> made) {
+    private JsonObject reference(String kind, String name, Supplier<JsonObject> factory) {
         var section = sections.computeIfAbsent(kind, key -> new TreeMap<>());
         if (!section.containsKey(name)) {
             // The entry is added before the component is created, because a component may refer to itself.
             section.put(name, new JsonObject());
-            section.put(name, made.get());
+            section.put(name, factory.get());
         }
         return new JsonObject().put("$ref", "#/components/" + kind + "/" + name);
     }

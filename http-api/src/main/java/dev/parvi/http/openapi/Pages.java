@@ -23,7 +23,7 @@ public final class Pages {
     private static final String EXPLORER_FACTS = "/META-INF/maven/org.webjars/swagger-ui/pom.properties";
 
     private final Map<String, Supplier<Page>> sources = new HashMap<>();
-    private final Map<String, Page> made = new ConcurrentHashMap<>();
+    private final Map<String, Page> cache = new ConcurrentHashMap<>();
 
     private Pages(Supplier<Page> document) {
         sources.put("/openapi.json", document);
@@ -41,7 +41,7 @@ public final class Pages {
 
     /** Returns the page at this path, which starts with a slash. */
     public Optional<Page> find(String path) {
-        return Optional.ofNullable(sources.get(path)).map(source -> made.computeIfAbsent(path, p -> source.get()));
+        return Optional.ofNullable(sources.get(path)).map(source -> cache.computeIfAbsent(path, p -> source.get()));
     }
 
     /** The webjar contains its version, which is also the name of the folder. */

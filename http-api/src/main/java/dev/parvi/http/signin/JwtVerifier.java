@@ -58,7 +58,7 @@ final class JwtVerifier {
             if (algorithms.contains(algorithm)) return parsed;
             throw new NotSignedIn(Reason.INVALID, "its algorithm " + algorithm + " is not allowed");
         } catch (ParseException none) {
-            throw new NotSignedIn(Reason.INVALID, "it is no signed JWT");
+            throw new NotSignedIn(Reason.INVALID, "it is not a signed JWT");
         }
     }
 
@@ -85,7 +85,7 @@ final class JwtVerifier {
         if (!(id instanceof String name) || !isId(name))
             throw new NotSignedIn(
                     Reason.INVALID,
-                    "its claim " + settings.idClaim() + " is no text of 1 to " + ID_LENGTH_MAX
+                    "its claim " + settings.idClaim() + " is not a string of 1 to " + ID_LENGTH_MAX
                             + " characters without control characters");
         var roles = settings.roleClaims().stream()
                 .flatMap(path -> texts(find(claims, path)).stream())
@@ -127,7 +127,7 @@ final class JwtVerifier {
         return Map.copyOf(object);
     }
 
-    /** Access rules know one type of integer and no null. */
+    /** Access rules support one integer type and no null. */
     private static Object asValue(Object value) {
         if (value instanceof Map<?, ?> object) return asObject(object);
         if (value instanceof Collection<?> list)

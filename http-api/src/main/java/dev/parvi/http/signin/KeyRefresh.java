@@ -24,7 +24,7 @@ final class KeyRefresh {
     private long startedNanos;
     private boolean isDue;
 
-    /** Starts the first reading. */
+    /** Starts the first refresh. */
     KeyRefresh(ProviderKeys source, ScheduledExecutorService thread, Intervals intervals, Consumer<JWKSet> onRead) {
         this.source = source;
         this.thread = thread;
@@ -35,8 +35,8 @@ final class KeyRefresh {
     }
 
     /**
-     * Completes when the key has been read, or when a reading that started later than this call has ended. The result is false if that
-     * reading failed.
+     * Completes when the key has been read, or when a refresh that started later than this call has ended. The result
+     * is false if that refresh failed.
      */
     synchronized CompletableFuture<Boolean> await(String key) {
         var request = new Waiting(key, System.nanoTime(), new CompletableFuture<>());
@@ -89,9 +89,9 @@ final class KeyRefresh {
     }
 
     /**
-     * The times between two readings.
+     * The intervals between two refreshes.
      *
-     * @param shortest protects the identity provider from requests with invented keys
+     * @param shortest protects the identity provider from requests with forged key ids
      */
     record Intervals(Duration regular, Duration afterFailure, Duration shortest) {
         static final Intervals OF_URL =

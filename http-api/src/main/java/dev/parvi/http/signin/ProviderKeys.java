@@ -23,13 +23,13 @@ final class ProviderKeys {
     private static final String DISCOVERY = "/.well-known/openid-configuration";
 
     private final String issuer;
-    private final String place;
+    private final String location;
     private final HttpClient client;
 
     /** Throws an {@link IllegalArgumentException} if the file with the authorities of the issuer is unusable. */
     ProviderKeys(SecuritySettings settings) {
         this.issuer = settings.issuer();
-        this.place = settings.keys();
+        this.location = settings.keys();
         this.client = client(settings.issuerAuthority());
     }
 
@@ -45,7 +45,7 @@ final class ProviderKeys {
     }
 
     boolean areInFile() {
-        return !place.isEmpty() && !place.contains("://");
+        return !location.isEmpty() && !location.contains("://");
     }
 
     /** Returns the keys, at least one. Throws an exception with the reason if they cannot be read. */
@@ -56,13 +56,13 @@ final class ProviderKeys {
             if (keys.isEmpty()) throw new IOException("there are no public keys");
             return keys;
         } catch (ParseException unreadable) {
-            throw new IOException("they are no JSON Web Key Set: " + unreadable.getMessage(), unreadable);
+            throw new IOException("they are not a JSON Web Key Set: " + unreadable.getMessage(), unreadable);
         }
     }
 
     private String text() throws IOException, InterruptedException, ParseException {
-        if (areInFile()) return Files.readString(Path.of(place));
-        return get(place.isEmpty() ? published() : place);
+        if (areInFile()) return Files.readString(Path.of(location));
+        return get(location.isEmpty() ? published() : location);
     }
 
     /** Returns the URL of the keys from the configuration that OpenID Connect Discovery defines. */

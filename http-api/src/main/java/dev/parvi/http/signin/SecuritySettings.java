@@ -105,7 +105,7 @@ public record SecuritySettings(
                 issuer.isEmpty() || !keys.isEmpty() || isSafe(issuer),
                 "issuer",
                 "must be an https URL, not " + issuer
-                        + ": otherwise the network could replace its keys. Or name their place in parvi.security.keys");
+                        + ": otherwise the network could replace its keys. Or set their location in parvi.security.keys");
         require(
                 !algorithms.isEmpty() && ASYMMETRIC.containsAll(algorithms),
                 "algorithms",

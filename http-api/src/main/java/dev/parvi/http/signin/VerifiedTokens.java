@@ -31,11 +31,11 @@ final class VerifiedTokens {
     }
 
     void add(String authorization, Principal principal) {
-        if (newer.size() >= halfMax) turn();
+        if (newer.size() >= halfMax) rotate();
         newer.put(authorization, principal);
     }
 
-    private synchronized void turn() {
+    private synchronized void rotate() {
         if (newer.size() < halfMax) return;
         older = newer;
         newer = new ConcurrentHashMap<>();

@@ -7,8 +7,8 @@
  * generation starts with an empty cache, so that no removed key or token remains valid.
  *
  * <p><b>Keys</b> are read in the background. Requests with known keys never wait for the identity provider, and known keys remain valid while it
- * does not answer. A token that names an unknown key waits for the next reading, because identity providers sign with a new key as soon as
- * they have published it. Forged key ids cause at most one reading every two seconds.
+ * does not answer. A token that names an unknown key waits for the next refresh, because identity providers sign with a new key as soon as
+ * they have published it. Forged key ids cause at most one refresh every two seconds.
  *
  * <p>This package does not depend on an HTTP server.
  */

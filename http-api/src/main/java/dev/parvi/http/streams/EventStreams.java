@@ -83,7 +83,7 @@ public final class EventStreams {
     }
 
     /** Returns whether the node accepts another stream. */
-    public boolean hasRoom() {
+    public boolean hasCapacity() {
         return !isOver && open.get() < settings.streamsMax();
     }
 

@@ -23,7 +23,10 @@ final class Follower {
     /** The timeout of a request to the owner. A killed owner does not respond, so this is also the time until its successor is asked. */
     private static final Duration ASK = Duration.ofSeconds(2);
 
-    /** The journal is read after this number of requests without news, because nodes of older releases do not respond. */
+    /**
+     * The journal is read after this number of requests without a new revision, because nodes of older releases do not
+     * respond.
+     */
     private static final int ASKS_MAX = 5;
 
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -39,7 +42,7 @@ final class Follower {
     private long latestBytes;
     private long head = UNKNOWN;
     private int streams;
-    private int asksInVain;
+    private int unchangedPolls;
     private boolean isFollowing;
     private boolean isOver;
 
@@ -126,8 +129,8 @@ final class Follower {
     }
 
     private synchronized boolean isWorthReading(long known, long revision) {
-        asksInVain = revision > known ? 0 : (asksInVain + 1) % ASKS_MAX;
-        return asksInVain == 0;
+        unchangedPolls = revision > known ? 0 : (unchangedPolls + 1) % ASKS_MAX;
+        return unchangedPolls == 0;
     }
 
     private CompletableFuture<Void> catchUp(long known, long revision) {

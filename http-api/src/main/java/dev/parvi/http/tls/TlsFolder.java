@@ -68,7 +68,7 @@ public final class TlsFolder {
         return new TlsFolder(file, PemFiles.Text::ofAuthorities);
     }
 
-    /** The files as they were at one time. */
+    /** A snapshot of the files. */
     private record Loaded(PemFiles.Text text, PemFiles files, SSLContext context) {
         static Loaded of(Path folder, PemFiles.Text text) {
             var files = PemFiles.parse(folder, text);

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /** Decides who may send a request, by a CEL expression of the entity's author. Its time is bounded as for validation rules. */
 public final class AccessRule {
-    /** Permits all who have signed in. */
+    /** Permits every authenticated principal. */
     public static final AccessRule SIGNED_IN = new AccessRule("", null, Integer.MAX_VALUE);
     /** Permits nobody. */
     public static final AccessRule NOBODY = new AccessRule("false", null, Integer.MAX_VALUE);
@@ -43,25 +43,25 @@ public final class AccessRule {
     }
 
     /**
-     * Compiles a rule. Throws an {@link IllegalArgumentException} with its place if it is invalid.
+     * Compiles a rule. Throws an {@link IllegalArgumentException} with its location if it is invalid.
      *
-     * @param place where the rule stands, for error messages
+     * @param location where the rule is declared, for error messages
      * @param hasId whether the rule is about one entity
      * @param request the request that the rule may examine, or null
      * @param elementsMax the maximum number of elements in the lists and maps of a request if the rule loops over them
      */
     public static AccessRule of(
-            String expression, String place, boolean hasId, @Nullable Descriptor request, int elementsMax) {
+            String expression, String location, boolean hasId, @Nullable Descriptor request, int elementsMax) {
         var text = expression.strip();
         if (text.equals(EVERYBODY) || text.equals(NOBODY.expression)) return new AccessRule(text, null, elementsMax);
-        var hasLoops = CelLoopLimit.of(List.of(text), place) == CelLoopLimit.SOME;
+        var hasLoops = CelLoopLimit.of(List.of(text), location) == CelLoopLimit.SOME;
         try {
             var program = Cel.RUNTIME.createProgram(
                     Cel.compiler(text, hasId, request).compile(text).getAst());
             return new AccessRule(text, program, hasLoops ? elementsMax : Integer.MAX_VALUE);
         } catch (CelValidationException | CelEvaluationException invalid) {
             throw new IllegalArgumentException(
-                    "the access rule of " + place + " is invalid: " + invalid.getMessage(), invalid);
+                    "the access rule of " + location + " is invalid: " + invalid.getMessage(), invalid);
         }
     }
 

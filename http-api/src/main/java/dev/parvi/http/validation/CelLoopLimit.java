@@ -98,7 +98,7 @@ enum CelLoopLimit {
             var depth = depth(expression, name);
             if (depth > DEPTH_MAX)
                 throw new IllegalArgumentException("a rule of " + name + " nests loops " + depth + " deep, and "
-                        + DEPTH_MAX + " is the most: \"" + expression + '"');
+                        + DEPTH_MAX + " is the maximum: \"" + expression + '"');
             if (depth > 0) all = SOME;
         }
         return all;
@@ -111,7 +111,7 @@ enum CelLoopLimit {
             return depth.most;
         } catch (CelValidationException unreadable) {
             throw new IllegalArgumentException(
-                    "a rule of " + name + " is no expression: " + unreadable.getMessage(), unreadable);
+                    "a rule of " + name + " is not a valid expression: " + unreadable.getMessage(), unreadable);
         }
     }
 

@@ -86,7 +86,7 @@ public final class Rules {
             return List.of(new Violation(
                     "",
                     TOO_MANY,
-                    "its lists and maps hold more than " + elementsMax + " elements, and its rules loop over them"));
+                    "its lists and maps contain more than " + elementsMax + " elements, and its rules loop over them"));
         var violations = new LinkedHashSet<Violation>();
         addViolations(message, "", violations);
         if (!shape.recursive.isEmpty())
@@ -101,7 +101,7 @@ public final class Rules {
         try {
             for (var violation : validator.validate(message).getViolations()) {
                 if (all.size() >= VIOLATIONS_MAX) return;
-                all.add(told(violation.toProto(), message.getDescriptorForType(), path));
+                all.add(toViolation(violation.toProto(), message.getDescriptorForType(), path));
             }
         } catch (ValidationException | RuntimeException unchecked) {
             // Such as a division by zero. A message that cannot be validated is rejected.
@@ -109,12 +109,12 @@ public final class Rules {
         }
     }
 
-    private static Violation told(build.buf.validate.Violation broken, Descriptor message, String path) {
-        var words = broken.getMessage();
+    private static Violation toViolation(build.buf.validate.Violation broken, Descriptor message, String path) {
+        var text = broken.getMessage();
         return new Violation(
                 FieldPaths.inJson(broken.getField(), message, path),
                 broken.getRuleId(),
-                words.isEmpty() ? "breaks the rule " + broken.getRuleId() : words);
+                text.isEmpty() ? "violates the rule " + broken.getRuleId() : text);
     }
 
     /** Whether the rules of a message contain loops, and the recursive messages in it. */

@@ -28,9 +28,9 @@ class AdaptiveLimitTest {
     private void load(int seconds, int wanted, int perSecond) {
         for (var millis = 0; millis < seconds * 1_000; millis += 10) {
             now += 10 * MILLI;
-            var atWork = Math.min(wanted, limit.get());
-            var took = 1_000L * MILLI * atWork / perSecond;
-            for (var n = 0; n < Math.max(1, perSecond / 100); n++) limit.sample(now, took, atWork);
+            var running = Math.min(wanted, limit.get());
+            var took = 1_000L * MILLI * running / perSecond;
+            for (var n = 0; n < Math.max(1, perSecond / 100); n++) limit.sample(now, took, running);
         }
     }
 

@@ -15,14 +15,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
-    private static final Duration PATIENT = Duration.ofSeconds(10);
+    private static final Duration LONG_WAIT = Duration.ofSeconds(10);
 
     static final Proxies NO_PROXIES = Proxies.of(List.of(), "X-Forwarded-For");
 
     private final List<String> begun = new ArrayList<>();
     private final List<String> refused = new ArrayList<>();
     private final Set<Integer> retryAfter = new HashSet<>();
-    private final List<Permit> places = new ArrayList<>();
+    private final List<Permit> permits = new ArrayList<>();
 
     private static Admission admission(int requestsMax, int queueMax) {
         return new Admission(
@@ -41,13 +41,13 @@ class AdmissionTest {
                 Runnable::run);
     }
 
-    private void enter(Admission admission, String name, Duration patience) {
+    private void enter(Admission admission, String name, Duration maxWait) {
         admission.enter(
                 Work.TIMED,
-                patience,
-                place -> {
+                maxWait,
+                permit -> {
                     begun.add(name);
-                    places.add(place);
+                    permits.add(permit);
                 },
                 why -> {
                     refused.add(name);
@@ -62,17 +62,17 @@ class AdmissionTest {
     @Test
     void the_settings_limit_the_number_of_requests() {
         var admission = admission(2, 0);
-        for (var name : List.of("a", "b", "c")) enter(admission, name, PATIENT);
+        for (var name : List.of("a", "b", "c")) enter(admission, name, LONG_WAIT);
 
         assertThat(begun).containsExactly("a", "b");
         assertThat(refused).containsExactly("c");
-        assertThatThrownBy(admission::requireRoom).isInstanceOf(NotAdmitted.class);
+        assertThatThrownBy(admission::requireCapacity).isInstanceOf(NotAdmitted.class);
 
-        places.get(0).end();
-        places.get(0).end();
-        admission.requireRoom();
-        enter(admission, "d", PATIENT);
-        enter(admission, "e", PATIENT);
+        permits.get(0).end();
+        permits.get(0).end();
+        admission.requireCapacity();
+        enter(admission, "d", LONG_WAIT);
+        enter(admission, "e", LONG_WAIT);
         assertThat(begun).containsExactly("a", "b", "d");
         assertThat(refused).containsExactly("c", "e");
         assertThat(admission.refused()).containsEntry("overloaded", 3L);
@@ -82,12 +82,12 @@ class AdmissionTest {
     @Test
     void the_latest_request_is_admitted_first() {
         var admission = admission(1, 2);
-        for (var name : List.of("a", "b", "c", "d")) enter(admission, name, PATIENT);
+        for (var name : List.of("a", "b", "c", "d")) enter(admission, name, LONG_WAIT);
         assertThat(refused).containsExactly("d");
 
-        places.get(0).end();
+        permits.get(0).end();
         assertThat(begun).containsExactly("a", "c");
-        places.get(1).end();
+        permits.get(1).end();
         assertThat(begun).containsExactly("a", "c", "b");
         assertThat(admission.load().requests()).isOne();
     }
@@ -95,8 +95,8 @@ class AdmissionTest {
     @Test
     void no_request_waits_longer_than_the_queue_or_its_own_timeout_allows() {
         var admission = admission(1, 5);
-        enter(admission, "a", PATIENT);
-        enter(admission, "patient", PATIENT);
+        enter(admission, "a", LONG_WAIT);
+        enter(admission, "patient", LONG_WAIT);
         enter(admission, "hasty", Duration.ofMillis(100));
 
         admission.sweep(after(Duration.ofMillis(50)));
@@ -112,23 +112,23 @@ class AdmissionTest {
     @Test
     void a_request_for_a_moving_entity_releases_its_permit_but_still_counts() {
         var admission = admission(1, 1);
-        enter(admission, "a", PATIENT);
-        places.get(0).waits();
-        places.get(0).waits();
-        enter(admission, "b", PATIENT);
-        enter(admission, "c", PATIENT);
+        enter(admission, "a", LONG_WAIT);
+        permits.get(0).waits();
+        permits.get(0).waits();
+        enter(admission, "b", LONG_WAIT);
+        enter(admission, "c", LONG_WAIT);
 
         assertThat(begun).containsExactly("a", "b");
         assertThat(refused).containsExactly("c");
-        places.get(0).end();
-        enter(admission, "d", PATIENT);
+        permits.get(0).end();
+        enter(admission, "d", LONG_WAIT);
         assertThat(admission.load().queued()).isOne();
     }
 
     @Test
     void rejected_clients_get_different_retry_times() {
         var admission = admission(1, 0);
-        for (var n = 0; n < 200; n++) enter(admission, "a", PATIENT);
+        for (var n = 0; n < 200; n++) enter(admission, "a", LONG_WAIT);
 
         assertThat(retryAfter).containsExactlyInAnyOrder(1, 2, 3);
     }
@@ -163,8 +163,8 @@ class AdmissionTest {
                 for (var i = 0; i < 5_000; i++)
                     admission.enter(
                             Work.UNTIMED,
-                            PATIENT,
-                            place -> pass(place, inside, most, settled),
+                            LONG_WAIT,
+                            permit -> pass(permit, inside, most, settled),
                             why -> settled.countDown());
             });
         for (var n = 0; n < 1_000 && settled.getCount() > 0; n++) {
@@ -179,11 +179,11 @@ class AdmissionTest {
         assertThat(admission.load().atWork()).isZero();
     }
 
-    private static void pass(Permit place, AtomicInteger inside, AtomicInteger most, CountDownLatch settled) {
+    private static void pass(Permit permit, AtomicInteger inside, AtomicInteger most, CountDownLatch settled) {
         most.accumulateAndGet(inside.incrementAndGet(), Math::max);
         inside.decrementAndGet();
-        if (settled.getCount() % 3 == 0) place.waits();
-        place.end();
+        if (settled.getCount() % 3 == 0) permit.waits();
+        permit.end();
         settled.countDown();
     }
 }

@@ -64,7 +64,7 @@ class ListenerIT {
     }
 
     @Test
-    void a_slow_head_is_cut_after_the_timeout() throws Exception {
+    void a_connection_with_slow_headers_is_closed_after_the_timeout() throws Exception {
         try (var listener = new TestListener(withHeadTimeout(1_000))) {
             var started = System.nanoTime();
             try (var slow = listener.connect()) {
@@ -79,7 +79,7 @@ class ListenerIT {
     }
 
     @Test
-    void a_silent_connection_is_cut_too() throws Exception {
+    void a_silent_connection_is_closed_after_the_timeout() throws Exception {
         try (var listener = new TestListener(withHeadTimeout(500))) {
             var started = System.nanoTime();
             try (var silent = listener.connect()) {
@@ -128,13 +128,13 @@ class ListenerIT {
     @Test
     void an_unread_response_is_aborted() throws Exception {
         try (var listener = new TestListener(withAnswerTimeout(500, 1 << 30));
-                var deaf = listener.connect()) {
-            send(deaf, "GET /big?30000000 HTTP/1.1\r\nHost: h\r\n\r\n");
+                var nonReading = listener.connect()) {
+            send(nonReading, "GET /big?30000000 HTTP/1.1\r\nHost: h\r\n\r\n");
 
             Awaitility.await()
                     .atMost(60, TimeUnit.SECONDS)
                     .until(() -> listener.cuts(Reason.SLOW_ANSWER) == 1 && listener.listener.size() == 0);
-            assertThat(readAll(deaf)).isLessThan(30_000_000);
+            assertThat(readAll(nonReading)).isLessThan(30_000_000);
         }
     }
 
@@ -155,16 +155,16 @@ class ListenerIT {
         var settings = new ConnectionSettings(
                 100, 0, 1, WIDE.headTimeout(), WIDE.idleTimeout(), Duration.ofSeconds(60), 1 << 30, 40_000_000);
         try (var listener = new TestListener(settings)) {
-            var deaf = new ArrayList<Socket>();
+            var nonReading = new ArrayList<Socket>();
             for (var n = 1; n <= 6; n++) {
-                deaf.add(listener.connect());
-                send(deaf.get(n - 1), "GET /big?12000000 HTTP/1.1\r\nHost: h\r\n\r\n".repeat(3));
+                nonReading.add(listener.connect());
+                send(nonReading.get(n - 1), "GET /big?12000000 HTTP/1.1\r\nHost: h\r\n\r\n".repeat(3));
                 // The last connection is opened when the others are stable, so that it is the newest.
                 if (n >= 5) awaitAtMostThreeOf(n, listener);
             }
 
-            assertThat(isEnded(deaf.get(5))).isFalse();
-            close(deaf);
+            assertThat(isEnded(nonReading.get(5))).isFalse();
+            close(nonReading);
         }
     }
 
@@ -178,8 +178,8 @@ class ListenerIT {
     @Test
     void a_stream_may_pause_for_longer_than_a_response() throws Exception {
         try (var listener = new TestListener(withAnswerTimeout(300, 1 << 30));
-                var resting = listener.connect()) {
-            send(resting, "GET /stream HTTP/1.1\r\nHost: h\r\n\r\n");
+                var idle = listener.connect()) {
+            send(idle, "GET /stream HTTP/1.1\r\nHost: h\r\n\r\n");
             Thread.sleep(4_000);
 
             assertThat(listener.cuts(Reason.SLOW_ANSWER)).isZero();
@@ -271,7 +271,7 @@ class ListenerIT {
     }
 
     @Test
-    void a_client_that_never_stops_sending_is_cut() throws Exception {
+    void a_client_that_never_stops_sending_is_disconnected() throws Exception {
         try (var listener = new TestListener(WIDE);
                 var sending = listener.connect()) {
             var started = System.nanoTime();

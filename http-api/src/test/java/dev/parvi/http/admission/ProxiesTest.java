@@ -35,7 +35,7 @@ class ProxiesTest {
                 "2001:db8:1::5| [2001:db8:2::1]:80                 | 2001:db8:2::1",
                 "10.1.2.3     | 1:2:3                              | 10.1.2.3",
             })
-    void the_client_is_the_last_address_that_is_no_proxy(String connected, String header, String client)
+    void the_client_is_the_last_address_that_is_not_a_proxy(String connected, String header, String client)
             throws UnknownHostException {
         var proxies = Proxies.of(NETWORKS, "X-Forwarded-For");
         assertThat(proxies.clientOf(InetAddress.getByName(connected), header)).isEqualTo(InetAddress.getByName(client));
@@ -51,7 +51,7 @@ class ProxiesTest {
                 "for=_hidden | 10.1.2.3",
                 "proto=https | 10.1.2.3",
             })
-    void the_header_may_be_that_of_the_standard(String header, String client) throws UnknownHostException {
+    void the_standard_forwarded_header_is_supported(String header, String client) throws UnknownHostException {
         var proxies = Proxies.of(NETWORKS, "Forwarded");
         assertThat(proxies.clientOf(InetAddress.getByName("10.1.2.3"), header))
                 .isEqualTo(InetAddress.getByName(client));

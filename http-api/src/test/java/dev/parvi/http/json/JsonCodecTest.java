@@ -66,7 +66,7 @@ class JsonCodecTest {
     }
 
     @Property(tries = 500)
-    void what_one_writes_the_other_reads(@ForAll("messages") Everything message) throws InvalidProtocolBufferException {
+    void each_codec_reads_the_output_of_the_other(@ForAll("messages") Everything message) throws InvalidProtocolBufferException {
         assertThat(theirs(ours(message))).isEqualTo(message);
         assertThat(ours(theirs(message))).isEqualTo(message);
         assertThat(ours(ours(message))).isEqualTo(message);

@@ -29,11 +29,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 
-/** An identity provider on a free port of this machine, which publishes its keys and signs what it is asked to. */
+/** An identity provider on a free local port, which publishes its keys and signs any claims. */
 public final class IdentityProvider implements AutoCloseable {
     public final AtomicInteger requests = new AtomicInteger();
-    /** When it is away, it answers with a 503. */
-    public volatile boolean isAway;
+    /** While this is set, the provider responds with a 503. */
+    public volatile boolean isUnavailable;
 
     private final String scheme;
     private final HttpServer server;
@@ -44,7 +44,7 @@ public final class IdentityProvider implements AutoCloseable {
         this("http", HttpServer::create);
     }
 
-    /** Starts it with this certificate. */
+    /** Starts the provider with this certificate. */
     IdentityProvider(SSLContext certificate) {
         this("https", (address, backlog) -> {
             var server = HttpsServer.create(address, backlog);
@@ -76,7 +76,7 @@ public final class IdentityProvider implements AutoCloseable {
         requests.incrementAndGet();
         var bytes = body.getBytes(StandardCharsets.UTF_8);
         try (exchange) {
-            exchange.sendResponseHeaders(isAway ? 503 : 200, bytes.length);
+            exchange.sendResponseHeaders(isUnavailable ? 503 : 200, bytes.length);
             exchange.getResponseBody().write(bytes);
         }
     }

@@ -63,7 +63,7 @@ class KeycloakIT {
         }
     }
 
-    /** Keycloak is large, so it is no dependency of the module, and is only fetched if this test runs. */
+    /** Keycloak is large, so it is not a dependency of the module, and is only fetched if this test runs. */
     private static void fetch() throws IOException, InterruptedException {
         if (Files.exists(HOME)) return;
         var fetching = new ProcessBuilder(

@@ -129,7 +129,7 @@ class SignInTest {
                 PROVIDER.sign(PROVIDER.claims("alice").issuer("http://other").build()), Reason.INVALID, "iss");
         requireRefused(PROVIDER.sign(PROVIDER.claims(" ").build()), Reason.INVALID, "sub");
         requireRefused(PROVIDER.sign(PROVIDER.claims("a\nb").build()), Reason.INVALID, "sub");
-        requireRefused("nonsense", Reason.INVALID, "no signed JWT");
+        requireRefused("nonsense", Reason.INVALID, "not a signed JWT");
     }
 
     @Test
@@ -144,7 +144,7 @@ class SignInTest {
     void a_forged_token_is_refused() throws JOSEException {
         var claims = PROVIDER.claims("root").build();
         var known = PROVIDER.key().getKeyID();
-        requireRefused(new PlainJWT(claims).serialize(), Reason.INVALID, "no signed JWT");
+        requireRefused(new PlainJWT(claims).serialize(), Reason.INVALID, "not a signed JWT");
 
         var other = new ECKeyGenerator(Curve.P_256).generate();
         var header = new JWSHeader.Builder(JWSAlgorithm.ES256);
@@ -232,11 +232,11 @@ class SignInTest {
     }
 
     @Test
-    void known_keys_remain_valid_while_the_identity_provider_is_away() {
+    void known_keys_remain_valid_while_the_identity_provider_is_unavailable() {
         try (var provider = new IdentityProvider();
                 var signIn = SignIn.start(settings(provider.settings()), QUICK)) {
             assertThat(find(signIn, provider.token("alice")).id()).isEqualTo("alice");
-            provider.isAway = true;
+            provider.isUnavailable = true;
             var asked = provider.requests.get();
             Awaitility.await().untilAtomic(provider.requests, org.hamcrest.Matchers.greaterThan(asked + 3));
             assertThat(find(signIn, provider.token("bob")).id()).isEqualTo("bob");
@@ -247,16 +247,16 @@ class SignInTest {
                     .isInstanceOfSatisfying(
                             NotSignedIn.class,
                             refused -> assertThat(refused.reason()).isEqualTo(Reason.UNVERIFIABLE));
-            provider.isAway = false;
+            provider.isUnavailable = false;
             assertThat(find(signIn, unknown).id()).isEqualTo("carol");
         }
     }
 
     @Test
-    void invented_keys_do_not_flood_the_identity_provider() throws JOSEException {
-        var patient = new KeyRefresh.Intervals(Duration.ofMinutes(5), Duration.ofMinutes(5), Duration.ofMillis(500));
+    void forged_key_ids_do_not_flood_the_identity_provider() throws JOSEException {
+        var longIntervals = new KeyRefresh.Intervals(Duration.ofMinutes(5), Duration.ofMinutes(5), Duration.ofMillis(500));
         try (var provider = new IdentityProvider();
-                var signIn = SignIn.start(settings(provider.settings()), patient)) {
+                var signIn = SignIn.start(settings(provider.settings()), longIntervals)) {
             find(signIn, provider.token("alice"));
             var own = new ECKeyGenerator(Curve.P_256).generate();
             var forged = IntStream.range(0, 100)

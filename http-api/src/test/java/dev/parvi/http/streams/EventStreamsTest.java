@@ -150,7 +150,7 @@ final class EventStreamsTest {
 
     @Test
     void a_silent_owner_does_not_stop_the_stream() {
-        history.knowsNoHeads = true;
+        history.ignoresHeadRequests = true;
         history.drive("a", 2);
         var stream = open("a", 0);
         assertThat(revisions(stream, 2)).containsExactly(1L, 2L);
@@ -177,10 +177,10 @@ final class EventStreamsTest {
         pull(first);
         pull(second);
         await().atMost(Duration.ofMinutes(1)).until(() -> streams.open() == 2);
-        assertThat(streams.hasRoom()).isFalse();
+        assertThat(streams.hasCapacity()).isFalse();
         first.cancel();
         await().atMost(Duration.ofMinutes(1)).until(() -> streams.open() == 1);
-        assertThat(streams.hasRoom()).isTrue();
+        assertThat(streams.hasCapacity()).isTrue();
     }
 
     @Test
@@ -194,7 +194,7 @@ final class EventStreamsTest {
         assertThat(pull(stream)).isEqualTo("retry: 200\n\n");
         assertThat(pull(stream)).isEmpty();
         assertThat(pull(feed)).isEqualTo("retry: 200\n\n");
-        assertThat(streams.hasRoom()).isFalse();
+        assertThat(streams.hasCapacity()).isFalse();
     }
 
     @Test

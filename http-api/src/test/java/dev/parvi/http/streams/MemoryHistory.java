@@ -26,7 +26,7 @@ final class MemoryHistory implements EntityHistory {
     final AtomicInteger asks = new AtomicInteger();
     volatile boolean isFlaky;
     /** Simulates an owner with an older release. */
-    volatile boolean knowsNoHeads;
+    volatile boolean ignoresHeadRequests;
 
     void add(String id, Message event) {
         events.compute(id, (name, before) -> {
@@ -65,7 +65,7 @@ final class MemoryHistory implements EntityHistory {
     @Override
     public CompletableFuture<Long> awaitHead(EntityType<?, ?> type, String id, long beyond, Duration atMost) {
         asks.incrementAndGet();
-        if (knowsNoHeads) return soon(() -> beyond);
+        if (ignoresHeadRequests) return soon(() -> beyond);
         var until = System.nanoTime() + Math.min(atMost.toNanos(), TimeUnit.MILLISECONDS.toNanos(200));
         return soon(() -> {
             while (head(id) <= beyond && System.nanoTime() < until) pause();

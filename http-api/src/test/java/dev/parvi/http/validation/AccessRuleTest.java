@@ -55,7 +55,7 @@ class AccessRuleTest {
                 "request.by_name['a'].price == 4 ; true",
                 "1 / (request.an_int32) == 1 ; false",
             })
-    void a_rule_knows_the_principal_the_id_and_the_request(String expression, boolean isPermitted) {
+    void a_rule_can_use_the_principal_the_id_and_the_request(String expression, boolean isPermitted) {
         assertThat(rule(expression).permits(ALICE, "alice", REQUEST)).isEqualTo(isPermitted);
     }
 
@@ -78,12 +78,12 @@ class AccessRuleTest {
             quoteCharacter = '`',
             value = {
                 "principal.name == id ; undeclared reference",
-                "principal.id = id ; no expression",
+                "principal.id = id ; not a valid expression",
                 "request.nothing == 1 ; undefined field 'nothing'",
                 "principal.id ; expected type 'bool'",
                 "request.numbers.all(a, request.numbers.all(b, request.numbers.all(c, a < b + c))) ; nests loops 3 deep",
             })
-    void a_mistake_is_reported_with_its_place(String expression, String why) {
+    void an_invalid_rule_is_reported_with_its_location(String expression, String why) {
         assertThatThrownBy(() -> rule(expression)).hasMessageContainingAll("rpc Shop.Buy in shop.proto", why);
     }
 

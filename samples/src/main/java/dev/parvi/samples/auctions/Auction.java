@@ -13,7 +13,7 @@ import dev.parvi.entity.ReadEffect;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Decides what is possible. {@link AuctionSteps} does what follows. */
+/** Enforces the rules of an auction. {@link AuctionSteps} reacts to its events. */
 public final class Auction extends AuctionEntity {
     /** A winner who has not paid after this time loses the item. */
     static final Duration PAYMENT = Duration.ofDays(1);

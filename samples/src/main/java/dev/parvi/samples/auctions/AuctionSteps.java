@@ -9,7 +9,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Ends auctions on time, tells the winners, and moves the money. */
+/** Ends auctions on time, notifies the winners, and moves the money. */
 public final class AuctionSteps extends AuctionConsumer {
     private static final System.Logger LOG = System.getLogger(AuctionSteps.class.getName());
     private static final Duration REMINDED_EVERY = Duration.ofHours(6);
@@ -21,7 +21,7 @@ public final class AuctionSteps extends AuctionConsumer {
 
     @Override
     protected void sold(Sold event, EventContext context) {
-        // A real service sends a mail here. The key lets it recognize a repetition.
+        // A real service sends an email here. The key lets it detect duplicates.
         LOG.log(Level.INFO, "{0} has won {1} ({2})", event.getSale().getWinner(), context.id(), context.key());
         collect(event.getSale(), context);
     }

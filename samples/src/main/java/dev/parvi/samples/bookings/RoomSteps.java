@@ -2,7 +2,7 @@ package dev.parvi.samples.bookings;
 
 import dev.parvi.entity.EventContext;
 
-/** Releases the nights of guests who do not pay in time, so that others learn of it. */
+/** Releases the nights of guests who do not pay in time, so that the expiry is published as an event. */
 public final class RoomSteps extends RoomConsumer {
     /** Holds that are older than this consumer have expired already. */
     @Override

@@ -1,4 +1,4 @@
-/** A reminder that can be replaced and cancelled: the smallest use of a command at a time. */
+/** A reminder that can be replaced and cancelled: the smallest example of a scheduled command. */
 @NullMarked
 package dev.parvi.samples.reminders;
 

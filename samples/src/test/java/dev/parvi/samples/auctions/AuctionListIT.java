@@ -31,14 +31,14 @@ class AuctionListIT {
     @Tag("long")
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.POSTGRES)
-    void on_postgres_too(TestCluster cluster) {
+    void auctions_are_listed_on_postgres(TestCluster cluster) {
         list(cluster);
     }
 
     @Tag("long")
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true, store = TestStore.CASSANDRA)
-    void on_cassandra_too(TestCluster cluster) {
+    void auctions_are_listed_on_cassandra(TestCluster cluster) {
         list(cluster);
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests an account on a real node with the generated HTTP client. */
 @Timeout(600)
 final class AccountHttpIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     @TempDir
     static Path data;
@@ -129,9 +129,9 @@ final class AccountHttpIT {
         var seen = new CopyOnWriteArrayList<Event<AccountEvent>>();
 
         account.eventsAfter(1).subscribe(collectingInto(seen));
-        await().atMost(PATIENCE).until(() -> seen.size() == 2);
+        await().atMost(TIMEOUT).until(() -> seen.size() == 2);
         account.withdraw(withdraw(5)).send();
-        await().atMost(PATIENCE).until(() -> seen.size() == 3);
+        await().atMost(TIMEOUT).until(() -> seen.size() == 3);
 
         assertThat(seen.stream().map(Event::revision)).containsExactly(2L, 3L, 4L);
         assertThat(seen.get(2).value().getWithdrawn().getAmount()).isEqualTo(5);
@@ -148,7 +148,7 @@ final class AccountHttpIT {
         account.withdraw(withdraw(5)).send();
         account.eventsAfter(now.revision()).subscribe(collectingInto(seen));
 
-        await().atMost(PATIENCE).until(() -> !seen.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !seen.isEmpty());
         assertThat(now.value().getBalance()).isEqualTo(6);
         assertThat(seen.get(0).revision()).isEqualTo(4);
         assertThat(seen.get(0).value().getWithdrawn().getAmount()).isEqualTo(5);
@@ -162,7 +162,7 @@ final class AccountHttpIT {
 
         AccountHttpClient.changes(parvi, cursor).subscribe(collectingInto(seen));
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> seen.stream().anyMatch(event -> event.id().equals("new")));
         assertThat(seen).anyMatch(event -> !event.cursor().isEmpty());
     }

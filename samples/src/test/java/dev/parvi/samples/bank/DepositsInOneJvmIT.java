@@ -29,8 +29,8 @@ final class DepositsInOneJvmIT {
                     .toList();
             cluster.apply(Fault.kill("A"));
             sent.forEach(CompletableFuture::join);
-            var told = alice.get(GetRequest.getDefaultInstance()).send();
-            assertThat(told.value().getBalance()).isEqualTo(DEPOSITS);
+            var reply = alice.get(GetRequest.getDefaultInstance()).send();
+            assertThat(reply.value().getBalance()).isEqualTo(DEPOSITS);
         }
     }
 

@@ -20,12 +20,14 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorSystem;
 import org.awaitility.Awaitility;
 
-/** A real edge on a free port, in front of {@link MemoryClient}, and two ways to talk to it. */
-final class TestEdge implements AutoCloseable {
+/**
+ * A real HTTP server on a free port, backed by {@link MemoryClient}. Tests call it with an HTTP client or a raw socket.
+ */
+final class TestHttpServer implements AutoCloseable {
     static final String QUICK = "parvi.http { attempt-timeout = 150ms, backoff-min = 10ms, backoff-max = 50ms }";
 
     final MemoryClient entities = new MemoryClient();
-    final HttpEdge edge;
+    final HttpEdge api;
     final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(10))
@@ -35,16 +37,16 @@ final class TestEdge implements AutoCloseable {
     private final ActorSystem system;
 
     static {
-        // What a browser sends by itself, and Java's client only if it is told so at start.
+        // Browsers send Origin automatically. Java's client allows it only if this is set at startup.
         System.setProperty("jdk.httpclient.allowRestrictedHeaders", "origin");
         Awaitility.setDefaultTimeout(Duration.ofSeconds(60));
     }
 
-    TestEdge(String overrides) {
+    TestHttpServer(String overrides) {
         this(overrides, List.of(WalletEntity.TYPE));
     }
 
-    TestEdge(String overrides, List<EntityType<?, ?>> types) {
+    TestHttpServer(String overrides, List<EntityType<?, ?>> types) {
         var config = ConfigFactory.parseString(overrides)
                 .withFallback(ConfigFactory.parseString("pekko.loglevel = WARNING, pekko.daemonic = on"))
                 .withFallback(ConfigFactory.load());
@@ -52,16 +54,16 @@ final class TestEdge implements AutoCloseable {
         var settings = HttpSettings.from(config).withPort(0);
         contract = new ContractCheck(HttpEdge.openApi(types, settings));
         signIn = SignIn.start(settings.security());
-        edge = HttpEdge.start(system, types, entities, new WalletHistory(entities), settings, signIn)
+        api = HttpEdge.start(system, types, entities, new WalletHistory(entities), settings, signIn)
                 .join();
     }
 
-    static TestEdge start() {
-        return new TestEdge("");
+    static TestHttpServer start() {
+        return new TestHttpServer("");
     }
 
     URI uri(String path) {
-        return URI.create("http://127.0.0.1:" + edge.address().getPort() + path);
+        return URI.create("http://127.0.0.1:" + api.address().getPort() + path);
     }
 
     /** Headers alternate between name and value. */
@@ -85,7 +87,7 @@ final class TestEdge implements AutoCloseable {
         return send(headers.length == 0 ? request : request.headers(headers));
     }
 
-    /** Sends it, and holds the answer against the OpenAPI document. */
+    /** Sends the request, and validates the response against the OpenAPI document. */
     HttpResponse<String> send(HttpRequest.Builder request) {
         try {
             var answer =
@@ -105,7 +107,7 @@ final class TestEdge implements AutoCloseable {
         }
     }
 
-    /** Sends these bytes and reads one response; for what a well-behaved client would never send. */
+    /** Sends these bytes and reads one response. Used for requests that a well-behaved client would never send. */
     String raw(byte[] request) {
         try (var socket = connect()) {
             socket.getOutputStream().write(request);
@@ -119,7 +121,7 @@ final class TestEdge implements AutoCloseable {
         }
     }
 
-    /** For a whole answer that is alone on its connection. */
+    /** Expects one complete response on the connection. */
     private void requireContract(String request, String answer) {
         var line = request.lines().findFirst().orElse("").split(" ", -1);
         var head = answer.split("\r\n\r\n", 2);
@@ -139,14 +141,14 @@ final class TestEdge implements AutoCloseable {
     }
 
     Socket connect() throws IOException {
-        var socket = new Socket("127.0.0.1", edge.address().getPort());
+        var socket = new Socket("127.0.0.1", api.address().getPort());
         socket.setSoTimeout(20_000);
         return socket;
     }
 
     @Override
     public void close() {
-        edge.drain(Duration.ofMillis(200)).orTimeout(60, TimeUnit.SECONDS).join();
+        api.drain(Duration.ofMillis(200)).orTimeout(60, TimeUnit.SECONDS).join();
         signIn.close();
         system.terminate();
     }
