@@ -40,7 +40,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- Else nodes that are healthy and slow are removed from their cluster on a busy machine. -->
+            <!-- Otherwise a busy machine causes healthy but slow nodes to be removed from their cluster. -->
             <PARVI_NODE_OVERLAY>test</PARVI_NODE_OVERLAY>
           </environmentVariables>
           <systemPropertyVariables>

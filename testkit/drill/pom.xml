@@ -13,7 +13,7 @@
   <description>Random failures from a seed, histories of clients, and their checkers.</description>
 
   <properties>
-    <!-- The JDK has no public API for signals, and says so. -->
+    <!-- The JDK has no public API for signals, and warns about the internal one. -->
     <maven.javadoc.failOnWarnings>false</maven.javadoc.failOnWarnings>
   </properties>
 

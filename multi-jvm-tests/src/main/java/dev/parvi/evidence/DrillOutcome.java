@@ -80,7 +80,7 @@ record DrillOutcome(
             JsonFormat.parser().merge(json, struct);
             return struct.build();
         } catch (InvalidProtocolBufferException unreadable) {
-            throw new IllegalStateException("a drill has printed what is no JSON: " + json, unreadable);
+            throw new IllegalStateException("the output of a drill is not JSON: " + json, unreadable);
         }
     }
 

@@ -48,10 +48,10 @@ final class DrillProcess {
             var json = answered(answer);
             if (json.isBlank())
                 throw new IllegalStateException(
-                        "the drill " + String.join(" ", options) + " came to nothing:\n" + Files.readString(log));
+                        "the drill " + String.join(" ", options) + " produced no result:\n" + Files.readString(log));
             var outcome = DrillOutcome.of(json);
             if (exit != (outcome.passed() ? 0 : 1))
-                throw new IllegalStateException("the drill ended with " + exit + ", and says " + json);
+                throw new IllegalStateException("the drill ended with " + exit + " and reported " + json);
             return outcome;
         } catch (IOException failure) {
             throw new UncheckedIOException("the drill could not be run", failure);
@@ -62,7 +62,7 @@ final class DrillProcess {
         try {
             return Files.exists(answer) ? Files.readString(answer) : "";
         } catch (IOException failure) {
-            throw new UncheckedIOException("the drill's answer could not be read", failure);
+            throw new UncheckedIOException("the drill's result could not be read", failure);
         }
     }
 }

@@ -24,42 +24,41 @@ import picocli.CommandLine.Option;
         name = "evidence",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Runs a drill for each thing that can go wrong, and measures how long clients wait when a node"
-                + " fails. Prints a page of documentation.")
+        description = "Runs a drill for each kind of fault, and measures how long clients wait when a node" + " fails. Prints a page of documentation.")
 public final class Evidence implements Callable<Integer> {
     @Option(
             names = "--part",
             split = ",",
             defaultValue = "SAFETY,WAITS",
-            description = "Some of: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+            description = "Parts to run: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private List<Part> parts = List.of();
 
     @Option(
             names = "--minutes",
             defaultValue = "5",
-            description = "How long each drill is (default: ${DEFAULT-VALUE}).")
+            description = "Duration of each drill (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
-    @Option(names = "--at-once", defaultValue = "2", description = "Drills at a time (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--at-once", defaultValue = "2", description = "Number of parallel drills (default: ${DEFAULT-VALUE}).")
     private int atOnce;
 
     @Option(
             names = "--seed",
             defaultValue = "42",
-            description = "What decides on their faults (default: ${DEFAULT-VALUE}).")
+            description = "Seed of the faults (default: ${DEFAULT-VALUE}).")
     private long seed;
 
     @Option(
             names = "--mishap",
             split = ",",
-            description = "Drills of these only, as parvi drill --list names them. Default: all.")
-    private List<String> mishaps = List.of();
+            description = "Kinds of faults, as listed by parvi drill --list. Default: all.")
+    private List<String> faultKinds = List.of();
 
     @Option(
             names = "--kept",
             paramLabel = "DIR",
             description =
-                    "Where results of drills are kept. What an earlier run with the same options has left there is not run again.")
+                    "Folder for the results of drills. Results of an earlier run with the same options are reused.")
     @Nullable
     private Path kept;
 
@@ -69,19 +68,19 @@ public final class Evidence implements Callable<Integer> {
             description = "How often each node fails (default: ${DEFAULT-VALUE}).")
     private int runs;
 
-    @Option(names = "--only", split = ",", description = "Some of: ${COMPLETION-CANDIDATES}. Default: all.")
+    @Option(names = "--only", split = ",", description = "Failures to measure: ${COMPLETION-CANDIDATES}. Default: all.")
     private List<Failure> only = Arrays.asList(Failure.values());
 
     @Option(
             names = "--rolls",
             defaultValue = "3",
-            description = "How many rolling restarts (default: ${DEFAULT-VALUE}).")
+            description = "Number of rolling restarts (default: ${DEFAULT-VALUE}).")
     private int rolls;
 
-    @Option(names = "--look-on", defaultValue = "15", description = "Seconds after each (default: ${DEFAULT-VALUE}).")
-    private int lookOn;
+    @Option(names = "--look-on", defaultValue = "15", description = "Seconds to measure after each failure (default: ${DEFAULT-VALUE}).")
+    private int observationTime;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "More settings of the nodes.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Additional settings of the nodes.")
     private List<String> settings = List.of();
 
     @CommandLine.Spec
@@ -110,8 +109,8 @@ public final class Evidence implements Callable<Integer> {
         var folder = kept == null ? Files.createTempDirectory("parvi-evidence") : Files.createDirectories(kept);
         // The servers of the stores run as other users, which need access to this folder.
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
-        var chosen = Mishaps.all().stream()
-                .filter(mishap -> mishaps.isEmpty() || mishaps.contains(mishap.name()))
+        var chosen = FaultKinds.all().stream()
+                .filter(faultKind -> faultKinds.isEmpty() || faultKinds.contains(faultKind.name()))
                 .toList();
         var rows = new Safety(
                         folder,
@@ -122,7 +121,7 @@ public final class Evidence implements Callable<Integer> {
         page.safety(rows, seed);
         var isGood = rows.stream().allMatch(Safety.Row::isGood);
         if (isGood && kept == null) delete(folder);
-        else spec.commandLine().getErr().println("What the drills have kept is in " + folder + ".");
+        else spec.commandLine().getErr().println("The results of the drills are in " + folder + ".");
         return isGood;
     }
 
@@ -132,17 +131,17 @@ public final class Evidence implements Callable<Integer> {
         var folder = Files.createTempDirectory("parvi-evidence");
         Map<Failure, List<Waits>> failures = new EnumMap<>(Failure.class);
         List<Waits> rolling = new ArrayList<>();
-        try (var swarm = Swarm.start(folder, arguments())) {
+        try (var measuredCluster = MeasuredCluster.start(folder, arguments())) {
             for (var run = 0; run < runs; run++) {
                 for (var failure : possible()) {
-                    var waits = swarm.suffer(failure, Duration.ofSeconds(lookOn));
+                    var waits = measuredCluster.measure(failure, Duration.ofSeconds(observationTime));
                     failures.computeIfAbsent(failure, none -> new ArrayList<>()).add(waits);
-                    say(err, failure.title(), waits);
+                    print(err, failure.title(), waits);
                 }
             }
             for (var roll = 0; roll < rolls; roll++) {
-                rolling.add(swarm.roll());
-                say(err, "rolling restart", rolling.get(roll));
+                rolling.add(measuredCluster.roll());
+                print(err, "rolling restart", rolling.get(roll));
             }
         } finally {
             delete(folder);
@@ -172,7 +171,7 @@ public final class Evidence implements Callable<Integer> {
         return arguments;
     }
 
-    private static void say(PrintWriter err, String title, Waits waits) {
+    private static void print(PrintWriter err, String title, Waits waits) {
         err.printf(
                 Locale.ROOT,
                 "%-34s %6d requests, %3d failed, worst answer %5d ms, longest gap %5d ms  %s%n",

@@ -9,11 +9,11 @@ import java.util.function.Function;
 enum Failure {
     /** The shard coordinator runs on the oldest node. */
     KILL_OLDEST("kill -9 of the oldest node", 0, Duration.ofSeconds(3), victim -> List.of(Fault.kill(victim))),
-    KILL_MIDDLE("kill -9 of the second", 1, Duration.ofSeconds(3), victim -> List.of(Fault.kill(victim))),
-    KILL_YOUNGEST("kill -9 of the youngest", 2, Duration.ofSeconds(3), victim -> List.of(Fault.kill(victim))),
+    KILL_MIDDLE("kill -9 of the second node", 1, Duration.ofSeconds(3), victim -> List.of(Fault.kill(victim))),
+    KILL_YOUNGEST("kill -9 of the youngest node", 2, Duration.ofSeconds(3), victim -> List.of(Fault.kill(victim))),
     /** The host neither responds nor refuses connections. */
     LOSE_HOST(
-            "loss of a host without a trace",
+            "loss of a host",
             0,
             Duration.ofSeconds(5),
             victim -> List.of(Fault.partition(alone(victim)), Fault.freeze(victim))),
@@ -23,7 +23,7 @@ enum Failure {
     STOP_OLDEST(
             "graceful stop of the oldest node", 0, Duration.ofMillis(500), victim -> List.of(Fault.terminate(victim))),
     STOP_YOUNGEST(
-            "graceful stop of the youngest", 2, Duration.ofMillis(500), victim -> List.of(Fault.terminate(victim)));
+            "graceful stop of the youngest node", 2, Duration.ofMillis(500), victim -> List.of(Fault.terminate(victim)));
 
     private final String title;
     private final int victimByAge;

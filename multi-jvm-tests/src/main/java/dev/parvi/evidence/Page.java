@@ -37,9 +37,9 @@ final class Page {
         out.println("Each row is a [drill](failure-testing.md#drills) with seed " + seed
                 + " on a cluster and a store of its own, under the load of 16 clients.");
         out.println(
-                "In the end what clients were told is compared with the journal. *Failure* is for how long something was wrong; *others* are");
+                "At the end, the clients' answers are compared with the journal. *Failure* is the total duration of faults; *others* are");
         out.println(
-                "violations of all other checks, and nodes that did not come back. A control has no fence, and must be violated.");
+                "violations of all other checks, and nodes that did not recover. A control has a defective store and must show violations.");
         out.println();
         out.println(
                 "| what goes wrong | faults | failure | acknowledged | lost | twice | order | wrong entity | others | longest wait |");
@@ -89,12 +89,12 @@ final class Page {
         out.println();
         out.println("Three nodes on one store; 40 entities, each written to ten times");
         out.println(
-                "a second through the nodes that stay, by clients that repeat nothing. *Failed* is every answer that");
+                "a second through the remaining nodes, by clients that do not retry. *Failed* is every answer that");
         out.println(
                 "is not a 200. The *worst answer* is the longest that a request waited, the *gap* the longest that one entity went");
         out.println(
                 "without an acknowledgement, the tenth of a second between its requests included. A frozen node and a");
-        out.println("lost host keep the lock of their data folder: their silence is all that the others have.");
+        out.println("lost host keep the lock of their data folder, so the other nodes detect them only by missing responses.");
         out.println();
         out.println(
                 "| failure | runs | requests | failed | worst answer: median, worst | longest gap: median, worst | wanted |");

@@ -12,7 +12,7 @@ final class ReadyNodes implements Supplier<List<TestNode>>, AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
     private final TestCluster cluster;
-    private final Thread thread = new Thread(this::look, "ready-nodes");
+    private final Thread thread = new Thread(this::poll, "ready-nodes");
     private volatile List<TestNode> ready;
 
     ReadyNodes(TestCluster cluster) {
@@ -27,7 +27,7 @@ final class ReadyNodes implements Supplier<List<TestNode>>, AutoCloseable {
         return ready;
     }
 
-    private void look() {
+    private void poll() {
         try {
             while (!thread.isInterrupted()) {
                 ready = cluster.nodes().stream().filter(ReadyNodes::isReady).toList();

@@ -40,18 +40,18 @@ final class Safety {
     }
 
     /** Runs all drills, up to {@code atOnce} in parallel, and returns the results in the order of the faults. */
-    List<Row> run(List<Mishaps.Mishap> mishaps, int atOnce) throws InterruptedException {
+    List<Row> run(List<FaultKinds.FaultKind> faultKinds, int atOnce) throws InterruptedException {
         var threads = Executors.newFixedThreadPool(atOnce);
         try {
             var begun = new ArrayList<Future<Row>>();
-            for (var mishap : mishaps) {
-                if (mishap.needsServer())
-                    for (var server : SERVERS) begun.add(threads.submit(() -> onServer(mishap, server)));
-                else begun.add(threads.submit(() -> row(mishap)));
+            for (var faultKind : faultKinds) {
+                if (faultKind.needsServer())
+                    for (var server : SERVERS) begun.add(threads.submit(() -> onServer(faultKind, server)));
+                else begun.add(threads.submit(() -> row(faultKind)));
             }
-            if (mishaps.size() > 1) begun.add(threads.submit(this::everything));
+            if (faultKinds.size() > 1) begun.add(threads.submit(this::everything));
             begun.add(threads.submit(() ->
-                    control("control: frozen and cut off, on a store without a fence", "freeze-and-cut", "unfenced")));
+                    control("control: frozen and cut off, on a store without fencing", "freeze-and-cut", "unfenced")));
             begun.add(threads.submit(() -> control(
                     "control: a node is killed, on a store that hides events from consumers", "kill-one", "skipping")));
             return awaitAll(begun);
@@ -75,25 +75,25 @@ final class Safety {
         return rows;
     }
 
-    private Row row(Mishaps.Mishap mishap) throws InterruptedException {
-        if (!mishap.missing().isEmpty()) return Row.skipped(mishap.description(), mishap.missing());
-        var nodes = Math.max(NODES, mishap.nodesMin());
+    private Row row(FaultKinds.FaultKind faultKind) throws InterruptedException {
+        if (!faultKind.missing().isEmpty()) return Row.skipped(faultKind.description(), faultKind.missing());
+        var nodes = Math.max(NODES, faultKind.nodesMin());
         var options = new ArrayList<>(options(each, nodes));
-        options.addAll(List.of("--only", mishap.name()));
-        return report(mishap.description(), drill(mishap.name(), options), false);
+        options.addAll(List.of("--only", faultKind.name()));
+        return report(faultKind.description(), drill(faultKind.name(), options), false);
     }
 
-    private Row onServer(Mishaps.Mishap mishap, TestStore server) throws InterruptedException {
+    private Row onServer(FaultKinds.FaultKind faultKind, TestStore server) throws InterruptedException {
         var name = server.name().toLowerCase(Locale.ROOT);
-        var title = mishap.description() + ", on " + name;
+        var title = faultKind.description() + ", on " + name;
         if (!server.missing().isEmpty()) return Row.skipped(title, server.missing());
         var options = new ArrayList<>(options(each, NODES));
-        options.addAll(List.of("--only", mishap.name(), "--store", name));
-        return report(title, drill(mishap.name() + '-' + name, options), false);
+        options.addAll(List.of("--only", faultKind.name(), "--store", name));
+        return report(title, drill(faultKind.name() + '-' + name, options), false);
     }
 
     private Row everything() throws InterruptedException {
-        return report("all of it, in random order", drill("everything", options(each, NODES)), false);
+        return report("all faults, in random order", drill("everything", options(each, NODES)), false);
     }
 
     /**
@@ -136,7 +136,7 @@ final class Safety {
                 outcome.acknowledged(),
                 outcome.broken().toSeconds(),
                 outcome.passed()
-                        ? "nothing violated"
+                        ? "no violations"
                         : "violated: " + outcome.sentences().get(0));
         err.flush();
         return new Row(title, outcome, isControl, "");

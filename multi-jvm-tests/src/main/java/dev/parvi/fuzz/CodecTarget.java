@@ -80,6 +80,6 @@ public final class CodecTarget {
         CODECS.readJson(json, shape, ours);
         var theirs = message.newBuilderForType();
         JsonFormat.parser().merge(new String(json, StandardCharsets.UTF_8), theirs);
-        if (!ours.build().equals(theirs.build())) throw new AssertionError("written as what is read differently");
+        if (!ours.build().equals(theirs.build())) throw new AssertionError("the written JSON is parsed as a different message");
     }
 }

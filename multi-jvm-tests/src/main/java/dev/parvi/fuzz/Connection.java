@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection to the node, which is reopened when it has been closed. */
 final class Connection {
-    private static final int PATIENCE_MILLIS = 15_000;
+    private static final int TIMEOUT_MILLIS = 15_000;
     private static final Pattern LENGTH = Pattern.compile("\r\nContent-Length: (\\d+)\r\n", Pattern.CASE_INSENSITIVE);
 
     private final InetSocketAddress address;
@@ -49,9 +49,9 @@ final class Connection {
     private Socket open() throws IOException {
         if (socket != null) return socket;
         var fresh = new Socket();
-        fresh.setSoTimeout(PATIENCE_MILLIS);
+        fresh.setSoTimeout(TIMEOUT_MILLIS);
         fresh.setTcpNoDelay(true);
-        fresh.connect(address, PATIENCE_MILLIS);
+        fresh.connect(address, TIMEOUT_MILLIS);
         socket = fresh;
         in = new BufferedInputStream(fresh.getInputStream());
         return fresh;

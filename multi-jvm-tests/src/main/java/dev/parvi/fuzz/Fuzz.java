@@ -27,7 +27,7 @@ public final class Fuzz implements Callable<Integer> {
 
     enum Target {
         /** Sends requests to a node with the samples. */
-        edge(EdgeTarget.class),
+        edge(HttpTarget.class),
         /** Compares Parvi's codecs with those of protobuf. */
         codec(CodecTarget.class);
 
@@ -41,22 +41,22 @@ public final class Fuzz implements Callable<Integer> {
     @Parameters(paramLabel = "TARGET", description = "One of: ${COMPLETION-CANDIDATES}.")
     private Target target = Target.edge;
 
-    @Option(names = "--inputs", defaultValue = "1000000", description = "How many (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--inputs", defaultValue = "1000000", description = "Number of inputs (default: ${DEFAULT-VALUE}).")
     private long inputs;
 
-    @Option(names = "--seconds", defaultValue = "3600", description = "How long at most (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "3600", description = "Maximum duration (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--seed", defaultValue = "0", description = "Of the random numbers; 0 takes another each time.")
+    @Option(names = "--seed", defaultValue = "0", description = "Seed of the random numbers; 0 for a new one in each run.")
     private long seed;
 
     @Option(
             names = "--findings",
             defaultValue = "findings",
-            description = "Where inputs are kept that something was found with (default: ${DEFAULT-VALUE}).")
+            description = "Folder for inputs that caused a finding (default: ${DEFAULT-VALUE}).")
     private Path findings = Path.of("findings");
 
-    @Option(names = "--canary", hidden = true, description = "A word that is to be found: proves that findings are.")
+    @Option(names = "--canary", hidden = true, description = "A word that counts as a finding, to verify that findings are reported.")
     private String canary = "";
 
     public static void main(String[] arguments) {

@@ -94,7 +94,7 @@ final class RequestText {
         return out.toByteArray();
     }
 
-    /** Returns whether the request has a head with a length, and a body of this length. The server must respond to such a request. */
+    /** Returns whether the request has headers with a length, and a body of this length. The server must respond to such a request. */
     static boolean isWhole(byte[] request) {
         var text = new String(request, StandardCharsets.ISO_8859_1);
         var end = text.indexOf("\r\n\r\n");
@@ -111,10 +111,10 @@ final class RequestText {
         var path = new StringBuilder("/").append(one(data, TYPES));
         if (data.consumeBoolean()) path.append('/').append(one(data, IDS));
         if (data.consumeBoolean()) path.append('/').append(one(data, CALLS));
-        var joint = path.indexOf("?") < 0 ? '?' : '&';
+        var separator = path.indexOf("?") < 0 ? '?' : '&';
         for (var n = data.consumeInt(0, 2); n > 0; n--) {
-            path.append(joint).append(one(data, QUERIES));
-            joint = '&';
+            path.append(separator).append(one(data, QUERIES));
+            separator = '&';
         }
         return path.toString();
     }

@@ -26,6 +26,6 @@ final class Verdict {
         var sent = new String(request, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
         for (var canary : canaries)
             if (text.contains(canary) && !sent.contains(canary))
-                throw new AssertionError("the answer tells of " + canary + ": " + answer);
+                throw new AssertionError("the answer reveals " + canary + ": " + answer);
     }
 }

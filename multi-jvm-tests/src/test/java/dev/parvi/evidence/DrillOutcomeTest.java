@@ -14,7 +14,7 @@ class DrillOutcomeTest {
             """;
 
     @Test
-    void everything_that_was_violated_is_counted_once() {
+    void each_violation_is_counted_once() {
         var outcome = DrillOutcome.of(JSON);
 
         assertThat(outcome.passed()).isFalse();
@@ -42,12 +42,12 @@ class DrillOutcomeTest {
     }
 
     @Test
-    void what_is_no_result_is_no_success() {
+    void output_that_is_not_a_result_is_rejected() {
         assertThatIllegalStateException().isThrownBy(() -> DrillOutcome.of("parvi: no room"));
     }
 
     @Test
-    void a_control_that_nothing_is_found_with_is_not_good() {
+    void a_control_without_violations_fails() {
         var good = DrillOutcome.of(JSON.replace("false", "true"));
 
         assertThat(new Safety.Row("a drill", good, false, "").isGood()).isTrue();
@@ -59,11 +59,11 @@ class DrillOutcomeTest {
     }
 
     @Test
-    void the_list_of_mishaps_is_read() {
-        assertThat(Mishaps.all()).anySatisfy(mishap -> {
-            assertThat(mishap.name()).isEqualTo("kill-two");
-            assertThat(mishap.nodesMin()).isEqualTo(3);
-            assertThat(mishap.missing()).isEmpty();
+    void the_list_of_fault_kinds_is_parsed() {
+        assertThat(FaultKinds.all()).anySatisfy(faultKind -> {
+            assertThat(faultKind.name()).isEqualTo("kill-two");
+            assertThat(faultKind.nodesMin()).isEqualTo(3);
+            assertThat(faultKind.missing()).isEmpty();
         });
     }
 }

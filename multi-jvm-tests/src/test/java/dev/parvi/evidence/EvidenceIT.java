@@ -16,33 +16,33 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How long clients wait depends on the machine, so it is printed only; that they see no error and lose nothing does not. */
+/** Tests that clients see no error and lose nothing. Waiting times depend on the machine, so they are only printed. */
 class EvidenceIT {
-    private static final Duration LOOK_ON = Duration.ofSeconds(12);
+    private static final Duration OBSERVATION_TIME = Duration.ofSeconds(12);
     private static final Duration DRILL = Duration.ofSeconds(48);
 
     @TempDir
     Path folder;
 
-    /** Nodes have longer than usual for an answer, so that a slow machine makes no error. */
+    /** Uses a longer timeout than usual, so that a slow machine causes no error. */
     @Test
     void clients_of_the_other_nodes_see_no_error_when_one_is_killed() {
-        var patient = List.of("--set", "parvi.http.request-timeout=25s");
-        try (var swarm = Swarm.of(TestCluster.startInOneJvm(folder, 3, patient))) {
-            requireNoError("kill of the oldest node", swarm.suffer(Failure.KILL_OLDEST, Duration.ofSeconds(5)));
+        var longTimeout = List.of("--set", "parvi.http.request-timeout=25s");
+        try (var measuredCluster = MeasuredCluster.of(TestCluster.startInOneJvm(folder, 3, longTimeout))) {
+            requireNoError("kill of the oldest node", measuredCluster.measure(Failure.KILL_OLDEST, Duration.ofSeconds(5)));
         }
     }
 
     @Tag("long")
     @Test
     void clients_of_the_other_nodes_see_no_error_when_one_is_killed_or_all_are_replaced() {
-        try (var swarm = Swarm.start(folder, List.of("--set", "parvi.node.drain.notice=5s"))) {
-            requireNoError("kill -9 of the oldest node", swarm.suffer(Failure.KILL_OLDEST, LOOK_ON));
-            requireNoError("rolling restart", swarm.roll());
+        try (var measuredCluster = MeasuredCluster.start(folder, List.of("--set", "parvi.node.drain.notice=5s"))) {
+            requireNoError("kill -9 of the oldest node", measuredCluster.measure(Failure.KILL_OLDEST, OBSERVATION_TIME));
+            requireNoError("rolling restart", measuredCluster.roll());
         }
     }
 
-    /** It may have been tried again. */
+    /** The control may have been run more than once. */
     private String reportOfTheControl() throws IOException {
         var last = "";
         for (var n = 1; Files.exists(folder.resolve("control-" + n + ".html")); n++)
@@ -58,11 +58,11 @@ class EvidenceIT {
 
     @Tag("long")
     @Test
-    void in_drills_nothing_is_violated_and_without_a_fence_it_is_found_out() throws InterruptedException, IOException {
+    void drills_pass_and_the_control_without_fencing_fails() throws InterruptedException, IOException {
         var missing = Needs.NETWORK.missing();
         assumeTrue(missing.isEmpty(), "skipped, not passed: it needs " + missing);
-        var scale = Mishaps.all().stream()
-                .filter(mishap -> mishap.name().equals("scale"))
+        var scale = FaultKinds.all().stream()
+                .filter(faultKind -> faultKind.name().equals("scale"))
                 .toList();
 
         var rows = new Safety(folder, DRILL, 42, new PrintWriter(System.out, true)).run(scale, 2);
@@ -76,7 +76,7 @@ class EvidenceIT {
         assertThat(drill.lost() + drill.twice() + drill.others()).isZero();
         var control = Objects.requireNonNull(rows.get(1).outcome());
         assertThat(control.lost() + control.twice()).isPositive();
-        assertThat(control.sentences()).anyMatch(told -> told.matches("(?s).*account/\\S+ .*was acknowledged .*"));
+        assertThat(control.sentences()).anyMatch(sentence -> sentence.matches("(?s).*account/\\S+ .*was acknowledged .*"));
         assertThat(reportOfTheControl()).contains("<h1>Failed</h1>", " was acknowledged ");
         assertThat(Files.readString(folder.resolve("scale.html"))).contains("<h1>Passed</h1>", "add D E", "remove D E");
     }

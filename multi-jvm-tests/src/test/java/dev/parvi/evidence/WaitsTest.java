@@ -19,7 +19,7 @@ class WaitsTest {
     }
 
     @Test
-    void a_gap_begins_before_the_failure_and_is_that_of_one_entity() {
+    void a_gap_begins_before_the_failure_and_is_measured_per_entity() {
         var waits = Waits.since(
                 5 * SECOND,
                 List.of(answer(1, 3, 4, 200), answer(2, 5, 6, 200), answer(1, 5, 6, 503), answer(1, 6, 9, 200)));

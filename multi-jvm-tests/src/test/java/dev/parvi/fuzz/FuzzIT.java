@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** A short run of each target. The long one is a command: {@code multi-jvm-tests/fuzz/run edge}. */
+/** Runs each target briefly. For a long run, use {@code multi-jvm-tests/fuzz/run edge}. */
 @Tag("long")
 final class FuzzIT {
     @TempDir
@@ -23,9 +23,9 @@ final class FuzzIT {
         assertThat(findings).isEmptyDirectory();
     }
 
-    /** The word is one that good answers contain. */
+    /** The canary is a word that valid answers contain. */
     @Test
-    void finds_what_is_there() {
+    void finds_a_canary() {
         assertThat(fuzz("edge", "--inputs", "20000", "--seconds", "600", "--canary", "balance"))
                 .isNotZero();
         assertThat(findings).isNotEmptyDirectory();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of a long suite map their classes into memory: those of the libraries, and those that the test brings. */
+/** Tests that nodes of a long suite map the classes of the libraries and of the test into memory. */
 class ArchivedClassesIT {
     private static final Duration ARCHIVE_MAX = Duration.ofSeconds(120);
     private static final int ENOUGH_STARTS = 4;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code {A, B, C}} under load: a clock is wrong, a heap is full. */
 final class ClockAndHeapScenario {
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int CLIENTS = 6;
     private static final int ENTITIES = 40;
     private static final int MORE = 100;
@@ -31,7 +31,7 @@ final class ClockAndHeapScenario {
     @Tag("long")
     @Test
     @ClusterTest(nodes = 2, needs = Needs.CLOCK)
-    void wrong_clocks_cost_nothing(TestCluster cluster) throws IOException {
+    void wrong_clocks_lose_nothing(TestCluster cluster) throws IOException {
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
         awaitMore();
         cluster.apply(Fault.jumpClock("A", Duration.ofHours(1)));
@@ -52,26 +52,26 @@ final class ClockAndHeapScenario {
     @Test
     @Tag("long")
     @ClusterTest
-    void a_node_without_heap_ends_and_says_why(TestCluster cluster) throws IOException {
+    void a_node_with_a_full_heap_exits_and_logs_the_reason(TestCluster cluster) throws IOException {
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
         awaitMore();
         cluster.apply(Fault.exhaustHeap("A"));
-        await().atMost(PATIENCE).until(() -> !cluster.node("A").isAlive());
+        await().atMost(TIMEOUT).until(() -> !cluster.node("A").isAlive());
         assertThat(cluster.node("A").exitCode()).isEqualTo(OUT_OF_MEMORY);
         assertThat(Files.readString(cluster.node("A").log())).contains("Terminating due to java.lang.OutOfMemoryError");
         awaitMore();
         driver.close();
-        judge("a heap that is full", driver, cluster.node("B"));
+        judge("full heap", driver, cluster.node("B"));
     }
 
     private void awaitMore() {
         var enough = history.size() + MORE;
-        await().atMost(PATIENCE).until(() -> history.size() >= enough);
+        await().atMost(TIMEOUT).until(() -> history.size() >= enough);
     }
 
-    /** What the node stores from now on has its time. */
+    /** Waits until the node stores events with the time of its changed clock. */
     private static void awaitAhead(TestNode node, Driver driver, long minutes) {
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
             var date = TestNode.send("GET", node.url() + "/account/e0", "")
                     .headers()
                     .firstValue("Date")

@@ -35,29 +35,29 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** The kit for clusters in tests, with real nodes. */
+/** Tests the cluster test kit with real nodes. */
 @Order(2) // One of the longest.
 final class ClusterKitIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
     @Tag("long")
     @Test
     @ClusterTest(nodes = 3)
     void nodes_are_killed_terminated_and_started_again(TestCluster cluster) throws IOException {
-        assertThat(depositAtLast(cluster, "A", "k1")).isEqualTo("1");
+        assertThat(depositWithRetries(cluster, "A", "k1")).isEqualTo("1");
         cluster.apply(Fault.kill("A"));
         assertThat(cluster.node("A").isAlive()).isFalse();
-        assertThat(depositAtLast(cluster, "B", "k2")).isEqualTo("2");
+        assertThat(depositWithRetries(cluster, "B", "k2")).isEqualTo("2");
         cluster.apply(Fault.restart("A"));
-        assertThat(depositAtLast(cluster, "A", "k3")).isEqualTo("3");
+        assertThat(depositWithRetries(cluster, "A", "k3")).isEqualTo("3");
         cluster.apply(Fault.terminate("C"));
         assertThat(cluster.node("C").isAlive()).isFalse();
-        cluster.note("all is said");
+        cluster.note("end of the test");
 
-        var told = cluster.timeLine(10_000);
-        assertThat(told).containsSubsequence("ready: A, B, C", "kill A", "restart A", "terminate C", "all is said");
-        assertThat(told).containsPattern("(?m)^\\S+  A    INFO ").containsPattern("(?m)^\\S+  C    INFO ");
-        assertThat(told.lines().skip(1).filter(line -> line.matches("\\d\\d:.*")))
+        var timeLine = cluster.timeLine(10_000);
+        assertThat(timeLine).containsSubsequence("ready: A, B, C", "kill A", "restart A", "terminate C", "end of the test");
+        assertThat(timeLine).containsPattern("(?m)^\\S+  A    INFO ").containsPattern("(?m)^\\S+  C    INFO ");
+        assertThat(timeLine.lines().skip(1).filter(line -> line.matches("\\d\\d:.*")))
                 .isSorted();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> cluster.apply(Fault.kill("D")))
@@ -69,35 +69,35 @@ final class ClusterKitIT {
     @ClusterTest(nodes = 3)
     void in_a_partition_the_majority_continues(TestCluster cluster) throws IOException {
         cluster.apply(Fault.partition("A | B C"));
-        await().atMost(PATIENCE).until(() -> !cluster.node("A").isAlive());
-        assertThat(depositAtLast(cluster, "C", "k1")).isEqualTo("1");
+        await().atMost(TIMEOUT).until(() -> !cluster.node("A").isAlive());
+        assertThat(depositWithRetries(cluster, "C", "k1")).isEqualTo("1");
         for (var n = 2; n <= 20; n++)
-            assertThat(depositAtLast(cluster, n % 2 == 0 ? "B" : "C", "k" + n)).isEqualTo("" + n);
+            assertThat(depositWithRetries(cluster, n % 2 == 0 ? "B" : "C", "k" + n)).isEqualTo("" + n);
         cluster.apply(Fault.heal());
         cluster.apply(Fault.restart("A"));
-        assertThat(depositAtLast(cluster, "A", "k21")).isEqualTo("21");
+        assertThat(depositWithRetries(cluster, "A", "k21")).isEqualTo("21");
     }
 
-    /** Each command is sent again with its key until it is answered: an effect too many or too few would move the revisions. */
+    /** Retries each command with its key until it is answered. A duplicate or missing effect would change the revisions. */
     @Tag("long")
     @Test
     @ClusterTest(nodes = 3)
     void a_link_may_flap(TestCluster cluster) throws IOException {
-        var told = CompletableFuture.supplyAsync(() -> IntStream.rangeClosed(1, 30)
-                .mapToObj(n -> depositAtLast(cluster, "C", "k" + n))
+        var timeLine = CompletableFuture.supplyAsync(() -> IntStream.rangeClosed(1, 30)
+                .mapToObj(n -> depositWithRetries(cluster, "C", "k" + n))
                 .toList());
         cluster.apply(Fault.flap("A", "B", 2, Duration.ofSeconds(20)));
-        assertThat(told.join())
+        assertThat(timeLine.join())
                 .isEqualTo(
                         IntStream.rangeClosed(1, 30).mapToObj(String::valueOf).toList());
         assertThat(cluster.timeLine(10_000)).containsSubsequence("flap A - B 2 x 20000 ms", "as UNREACHABLE");
     }
 
-    /** Whoever does not own the entity asks the other node, there and back. */
+    /** A node that does not own the entity needs a round trip to the other node. */
     @Tag("long")
     @Test
     @ClusterTest(nodes = 2)
-    void packets_may_be_late_overtaken_and_corrupted(TestCluster cluster) throws IOException {
+    void packets_may_be_delayed_reordered_and_corrupted(TestCluster cluster) throws IOException {
         var delay = Duration.ofMillis(200);
         for (var link : List.of(List.of("A", "B"), List.of("B", "A"))) {
             cluster.apply(Fault.delay(link.get(0), link.get(1), delay, delay.plusMillis(50)));
@@ -106,13 +106,13 @@ final class ClusterKitIT {
         }
         for (var n = 1; n <= 5; n += 2) {
             var asked = System.nanoTime();
-            assertThat(depositAtLast(cluster, "A", "k" + n)).isEqualTo("" + n);
-            assertThat(depositAtLast(cluster, "B", "k" + (n + 1))).isEqualTo("" + (n + 1));
+            assertThat(depositWithRetries(cluster, "A", "k" + n)).isEqualTo("" + n);
+            assertThat(depositWithRetries(cluster, "B", "k" + (n + 1))).isEqualTo("" + (n + 1));
             assertThat(System.nanoTime() - asked)
                     .isGreaterThanOrEqualTo(delay.multipliedBy(2).toNanos());
         }
         cluster.apply(Fault.heal());
-        assertThat(depositAtLast(cluster, "A", "k7")).isEqualTo("7");
+        assertThat(depositWithRetries(cluster, "A", "k7")).isEqualTo("7");
         assertThat(cluster.timeLine(10_000))
                 .containsSubsequence("delay A -> B 200 to 250 ms", "corrupt B -> A 0.1", "heal");
     }
@@ -121,20 +121,20 @@ final class ClusterKitIT {
     @Test
     @ClusterTest(nodes = 3)
     void a_node_may_starve(TestCluster cluster) throws IOException {
-        assertThat(depositAtLast(cluster, "A", "k1")).isEqualTo("1");
+        assertThat(depositWithRetries(cluster, "A", "k1")).isEqualTo("1");
         cluster.apply(Fault.starve("A", 0.1));
-        // Looked up while the node is there: the others may take it for dead, and then it ends.
+        // Look it up while the node runs: it exits if the others remove it from the cluster.
         var group = groupOf(cluster.process("A"));
         for (var n = 2; n <= 20; n++)
-            assertThat(depositAtLast(cluster, "C", "k" + n)).isEqualTo("" + n);
-        await().atMost(PATIENCE).until(() -> heldBack(group) > 0);
+            assertThat(depositWithRetries(cluster, "C", "k" + n)).isEqualTo("" + n);
+        await().atMost(TIMEOUT).until(() -> throttleCount(group) > 0);
         cluster.apply(Fault.feed("A"));
-        assertThat(depositAtLast(cluster, "C", "k21")).isEqualTo("21");
+        assertThat(depositWithRetries(cluster, "C", "k21")).isEqualTo("21");
         cluster.apply(Fault.restart("A"));
-        assertThat(depositAtLast(cluster, "A", "k22")).isEqualTo("22");
+        assertThat(depositWithRetries(cluster, "A", "k22")).isEqualTo("22");
     }
 
-    /** Where the kernel tells of the control group of a starved node. */
+    /** Returns the path of the control group of a starved node. */
     private static Path groupOf(ProcessNode node) throws IOException {
         var group = Pattern.compile("(?m)^\\d+:(cpu)?[^:]*:(/parvi-.*)$")
                 .matcher(Files.readString(Path.of("/proc", "" + node.pid(), "cgroup")));
@@ -142,20 +142,20 @@ final class ClusterKitIT {
         return Path.of("/sys/fs/cgroup", group.group(1) == null ? "" : "cpu", group.group(2));
     }
 
-    /** How often the kernel has made this group wait for the next period. */
-    private static long heldBack(Path group) throws IOException {
+    /** Returns how often the kernel has throttled this group. */
+    private static long throttleCount(Path group) throws IOException {
         return Files.readAllLines(group.resolve("cpu.stat")).stream()
                 .filter(line -> line.startsWith("nr_throttled "))
                 .mapToLong(line -> Long.parseLong(line.split(" ")[1]))
                 .sum();
     }
 
-    private static String depositAtLast(TestCluster cluster, String key) {
-        return depositAtLast(cluster, "C", key);
+    private static String depositWithRetries(TestCluster cluster, String key) {
+        return depositWithRetries(cluster, "C", key);
     }
 
-    private static String depositAtLast(TestCluster cluster, String node, String key) {
-        return await().atMost(PATIENCE)
+    private static String depositWithRetries(TestCluster cluster, String node, String key) {
+        return await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> deposit(cluster, node, key), revision -> !revision.isEmpty());
     }
@@ -164,25 +164,25 @@ final class ClusterKitIT {
     @Test
     @ClusterTest(nodes = 2, store = TestStore.CASSANDRA)
     void nodes_may_share_a_cassandra(TestCluster cluster) throws IOException {
-        assertThat(depositAtLast(cluster, "A", "k1")).isEqualTo("1");
+        assertThat(depositWithRetries(cluster, "A", "k1")).isEqualTo("1");
         cluster.apply(Fault.kill("A"));
         cluster.apply(Fault.kill("B"));
         cluster.apply(Fault.restart("B"));
-        assertThat(depositAtLast(cluster, "B", "k2")).isEqualTo("2");
+        assertThat(depositWithRetries(cluster, "B", "k2")).isEqualTo("2");
     }
 
     @Tag("long")
     @Test
     @ClusterTest(nodes = 1, store = TestStore.POSTGRES)
-    void a_cluster_cannot_harm_a_postgres_that_others_share(TestCluster cluster) throws IOException {
-        assertThat(depositAtLast(cluster, "A", "k1")).isEqualTo("1");
+    void store_faults_are_rejected_on_a_shared_postgres(TestCluster cluster) throws IOException {
+        assertThat(depositWithRetries(cluster, "A", "k1")).isEqualTo("1");
         assertThat(commandOf(cluster.process("A")))
                 .contains("parvi.persistence.store=postgres://")
                 .doesNotContain(PostgresServer.PASSWORD);
         assertThatIllegalStateException()
                 .isThrownBy(() -> cluster.apply(Fault.stopStore()))
                 .withMessageContaining("use @ClusterTest(store = TestStore.POSTGRES, ownStore = true)");
-        assertThat(depositAtLast(cluster, "A", "k2")).isEqualTo("2");
+        assertThat(depositWithRetries(cluster, "A", "k2")).isEqualTo("2");
     }
 
     private static String commandOf(ProcessNode node) throws IOException {
@@ -193,8 +193,8 @@ final class ClusterKitIT {
     @Test
     void a_store_of_its_own_may_stop_and_freeze_and_ends_with_the_cluster() {
         assumeTrue(TestStore.POSTGRES.missing().isEmpty(), TestStore.POSTGRES.missing());
-        assertThat(failuresOf(Harming.class)).isEmpty();
-        assertThat(Harming.passwordFile.getParent()).doesNotExist();
+        assertThat(failuresOf(WithStoreFaults.class)).isEmpty();
+        assertThat(WithStoreFaults.passwordFile.getParent()).doesNotExist();
     }
 
     @Tag("long")
@@ -202,20 +202,20 @@ final class ClusterKitIT {
     void a_failure_shows_the_time_line_and_keeps_the_logs() throws IOException {
         var failure = failureOf(Failing.class);
         assertThat(failure).hasMessage("on purpose");
-        var told = Throwables.getStackTrace(failure);
-        assertThat(told).containsSubsequence("cluster of A, data and logs in ", "ready: A", "freeze A");
+        var timeLine = Throwables.getStackTrace(failure);
+        assertThat(timeLine).containsSubsequence("cluster of A, data and logs in ", "ready: A", "freeze A");
         assertThat(Failing.pid).isNotIn(runningPids());
-        removeKept(told);
+        removeKept(timeLine);
     }
 
     @Tag("long")
     @Test
-    void a_cluster_that_does_not_start_says_what_its_nodes_said() throws IOException {
-        var told = Throwables.getStackTrace(failureOf(Misconfigured.class));
-        assertThat(told)
+    void a_failed_start_reports_the_logs_of_the_nodes() throws IOException {
+        var timeLine = Throwables.getStackTrace(failureOf(Misconfigured.class));
+        assertThat(timeLine)
                 .contains("the node ended")
                 .containsSubsequence("cluster of A, data and logs in ", "parvi.sharding.shards");
-        removeKept(told);
+        removeKept(timeLine);
     }
 
     private static Throwable failureOf(Class<?> test) {
@@ -233,8 +233,8 @@ final class ClusterKitIT {
                 .toList();
     }
 
-    private static void removeKept(String told) throws IOException {
-        var folder = Pattern.compile("logs in (\\S+),").matcher(told);
+    private static void removeKept(String timeLine) throws IOException {
+        var folder = Pattern.compile("logs in (\\S+),").matcher(timeLine);
         assertThat(folder.find()).isTrue();
         var kept = Path.of(folder.group(1));
         assertThat(kept).isNotEmptyDirectory();
@@ -243,7 +243,7 @@ final class ClusterKitIT {
         }
     }
 
-    /** A test that is killed cannot stop anything any more. */
+    /** A killed test cannot stop its nodes. */
     @Tag("long")
     @Test
     void nodes_end_with_the_process_of_their_test(@TempDir Path folder) throws IOException {
@@ -256,7 +256,7 @@ final class ClusterKitIT {
             var node = Long.parseLong(lines.readLine());
             assertThat(runningPids()).contains(node);
             test.destroyForcibly();
-            await().atMost(PATIENCE).until(() -> !runningPids().contains(node));
+            await().atMost(TIMEOUT).until(() -> !runningPids().contains(node));
         }
     }
 
@@ -283,7 +283,7 @@ final class ClusterKitIT {
                 "POST", cluster.node(node).url() + "/account/alice/deposit", "{\"amount\":1}", "Idempotency-Key", key);
     }
 
-    /** Fails while its node cannot be asked to end. */
+    /** Fails while its node is frozen and cannot shut down. */
     static final class Failing {
         private static volatile long pid;
 
@@ -296,31 +296,31 @@ final class ClusterKitIT {
         }
     }
 
-    /** What is sent while the store is away is refused or of unknown outcome; sent again with its key, it counts once. */
-    static final class Harming {
+    /** A command is refused or has an unknown outcome while the store is unavailable. A retry with its key takes effect once. */
+    static final class WithStoreFaults {
         private static volatile Path passwordFile = Path.of("");
 
         @Test
         @ClusterTest(nodes = 2, store = TestStore.POSTGRES, ownStore = true, settings = "parvi.http.request-timeout=2s")
-        void harms_its_store(TestCluster cluster) throws IOException {
-            var told = Pattern.compile("password-file=([^\0]+)").matcher(commandOf(cluster.process("A")));
-            assertThat(told.find()).isTrue();
-            passwordFile = Path.of(told.group(1));
+        void stops_and_freezes_its_store(TestCluster cluster) throws IOException {
+            var timeLine = Pattern.compile("password-file=([^\0]+)").matcher(commandOf(cluster.process("A")));
+            assertThat(timeLine.find()).isTrue();
+            passwordFile = Path.of(timeLine.group(1));
             assertThat(passwordFile).exists();
 
-            assertThat(depositAtLast(cluster, "A", "k1")).isEqualTo("1");
+            assertThat(depositWithRetries(cluster, "A", "k1")).isEqualTo("1");
             cluster.apply(Fault.stopStore());
             assertThat(statusOf(cluster, "A", "k2")).isIn(503, 504);
-            await().atMost(PATIENCE).until(() -> statusOf(cluster, "B", "k3") == 503);
+            await().atMost(TIMEOUT).until(() -> statusOf(cluster, "B", "k3") == 503);
             cluster.apply(Fault.startStore());
             for (var n = 2; n <= 3; n++)
-                assertThat(depositAtLast(cluster, "B", "k" + n)).isEqualTo("" + n);
+                assertThat(depositWithRetries(cluster, "B", "k" + n)).isEqualTo("" + n);
 
             cluster.apply(Fault.freezeStore());
             assertThat(statusOf(cluster, "A", "k4")).isIn(503, 504);
             cluster.apply(Fault.thawStore());
-            assertThat(depositAtLast(cluster, "A", "k4")).isEqualTo("4");
-            assertThat(depositAtLast(cluster, "B", "k1")).isEqualTo("1");
+            assertThat(depositWithRetries(cluster, "A", "k4")).isEqualTo("4");
+            assertThat(depositWithRetries(cluster, "B", "k1")).isEqualTo("1");
             assertThat(cluster.timeLine(10_000))
                     .containsSubsequence("stop store", "start store", "freeze store", "thaw store");
             cluster.apply(Fault.freezeStore());
@@ -336,12 +336,12 @@ final class ClusterKitIT {
         }
     }
 
-    /** A process that starts a node, says its id, and waits to be killed. */
+    /** A process that starts a node, prints its id, and waits to be killed. */
     static final class Starter {
         public static void main(String[] folder) throws InterruptedException {
             var cluster = TestCluster.start(Path.of(folder[0]), 1, List.of());
             System.out.println(cluster.process("A").pid());
-            Thread.sleep(PATIENCE.toMillis());
+            Thread.sleep(TIMEOUT.toMillis());
             cluster.close();
         }
     }

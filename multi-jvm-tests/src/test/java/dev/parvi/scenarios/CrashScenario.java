@@ -30,9 +30,9 @@ class CrashScenario {
     private static final int CLIENTS = 6;
     private static final int ENTITIES = 40;
     private static final int ENOUGH = 200;
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
-    /** The cluster of all tests on one file, and its data. */
+    /** The cluster that all tests on SQLite share, and its data. */
     private static final List<ProcessNode> NODES = new ArrayList<>();
 
     @TempDir
@@ -40,7 +40,10 @@ class CrashScenario {
 
     private final History history = new History();
 
-    /** Starts what is not there, and what the test before has killed. The first node to start is the oldest, where the shard coordinator lives. */
+    /**
+     * Starts the missing nodes, including those that the previous test killed. The first node to start is the oldest
+     * and runs the shard coordinator.
+     */
     private static List<ProcessNode> three() {
         var started = new ArrayList<ProcessNode>();
         for (var n = 0; n < 3; n++) {
@@ -108,19 +111,19 @@ class CrashScenario {
                 driver.close();
 
                 judge("kill -9 of node 1 on Cassandra", fault, driver, nodes.subList(1, 3));
-                requireTold(feed, driver.revisions(nodes.get(1)));
+                requireDelivered(feed, driver.revisions(nodes.get(1)));
             }
         } finally {
             nodes.forEach(TestNode::close);
         }
     }
 
-    /** Nobody writes any more: the feed must come to the head of every entity. */
-    private static void requireTold(FeedFollower feed, Map<String, Long> heads) {
+    /** Requires that the feed reaches the last revision of every entity after writes have stopped. */
+    private static void requireDelivered(FeedFollower feed, Map<String, Long> heads) {
         var expected = heads.entrySet().stream()
                 .collect(Collectors.toMap(head -> "account/" + head.getKey(), Map.Entry::getValue));
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(feed.reached()).containsAllEntriesOf(expected));
-        System.out.printf("the feed told %d events, some of them again%n", feed.told());
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(feed.reached()).containsAllEntriesOf(expected));
+        System.out.printf("the feed delivered %d events, including duplicates%n", feed.delivered());
         assertThat(feed.faults()).isEmpty();
     }
 
@@ -138,11 +141,11 @@ class CrashScenario {
         driver.close();
 
         judge("freeze of node 1 for 20 s", fault, driver, nodes.subList(1, 3));
-        // It is to leave, or has left: the next test shall not wait for that.
+        // The node must leave or has left. The next test should not wait for that.
         nodes.get(0).kill();
     }
 
-    /** It holds the lock that all need to write, and does not wake up. */
+    /** The node holds the write lock that all nodes need, and is never resumed. */
     @Test
     void a_node_frozen_inside_a_write_does_not_stop_the_others_for_long() throws IOException {
         var nodes = three();
@@ -151,7 +154,7 @@ class CrashScenario {
         awaitMore();
         WriteLock.freeze(true, shared.resolve("parvi.db"), frozen::freeze, frozen::thaw);
         var fault = System.nanoTime();
-        await().atMost(PATIENCE).until(() -> !frozen.isAlive());
+        await().atMost(TIMEOUT).until(() -> !frozen.isAlive());
         awaitMore();
         driver.close();
 
@@ -161,7 +164,7 @@ class CrashScenario {
     @Test
     void a_crash_of_all_nodes_loses_nothing() throws IOException {
         var nodes = new CopyOnWriteArrayList<TestNode>(three());
-        var driver = Driver.start(nodes, CLIENTS, "all-", ENTITIES, history).patient();
+        var driver = Driver.start(nodes, CLIENTS, "all-", ENTITIES, history).withLongTimeout();
         awaitMore();
         var fault = System.nanoTime();
         nodes.forEach(TestNode::kill);
@@ -179,7 +182,7 @@ class CrashScenario {
         for (var witness : witnesses) {
             var violations = history.violations(driver.revisions(witness));
             System.out.printf(
-                    "%s: %d acknowledged, %d requests failed at living nodes, %d violations, longest gap of an entity %.1f s%n",
+                    "%s: %d acknowledged, %d requests failed at running nodes, %d violations, longest gap of an entity %.1f s%n",
                     what,
                     history.size(),
                     history.requestsFailed(),
@@ -187,12 +190,12 @@ class CrashScenario {
                     history.longestGap(fault).toMillis() / 1e3);
             assertThat(violations).isEmpty();
         }
-        assertThat(history.size()).as("enough was tried").isGreaterThan(ENOUGH);
+        assertThat(history.size()).as("the load was sufficient").isGreaterThan(ENOUGH);
     }
 
     private void awaitMore() {
         var before = history.size();
-        await().atMost(PATIENCE).until(() -> history.size() > before + ENOUGH);
+        await().atMost(TIMEOUT).until(() -> history.size() > before + ENOUGH);
     }
 
     private static void pause(Duration time) {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class DelayedCommands {
     private static final int ENTITIES = 60;
-    /** More than the entities of this scenario remember, see {@link #SETTINGS}. */
+    /** More commands than an entity of this scenario keeps outcomes in memory; see {@link #SETTINGS}. */
     private static final int LATER = 3;
 
     static final List<String> SETTINGS = List.of("parvi.sharding.outcomes-max=2", "parvi.sharding.shards=12");
@@ -42,7 +42,7 @@ final class DelayedCommands {
         return delayed;
     }
 
-    /** Waits until all of them are stored, and lets each entity forget them. */
+    /** Waits until all commands are stored, then evicts their outcomes from each entity's memory. */
     void follow(TestNode node) throws IOException {
         for (var answer : first) assertThat(answer.join().statusCode()).isEqualTo(200);
         for (var entity = 0; entity < ENTITIES; entity++)

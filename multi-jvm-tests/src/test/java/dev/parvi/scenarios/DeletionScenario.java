@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Entities are deleted while nodes crash: what was acknowledged stays deleted, and nothing of it is left. */
+/** Deletes entities while nodes crash. An acknowledged deletion is permanent and leaves no data of the entity. */
 class DeletionScenario {
     private static final String[] SNAPSHOT_OFTEN = {"--set", "parvi.sharding.snapshot-every=3"};
     private static final int CLIENTS = 5;
@@ -38,7 +38,7 @@ class DeletionScenario {
     Path data;
 
     private final List<ProcessNode> nodes = new ArrayList<>();
-    private final Deletions told = new Deletions();
+    private final Deletions deletions = new Deletions();
 
     @AfterEach
     void stop() {
@@ -56,7 +56,7 @@ class DeletionScenario {
         crashAt("deleteSnapshots", 1);
     }
 
-    /** The process ends at the first removal of events, or of snapshots: the tombstone is stored, and its client heard nothing. */
+    /** Halts the process at the first removal of events or snapshots. The tombstone is stored, but the client has no answer. */
     private void crashAt(String at, int events) throws IOException {
         var store = "sqlite:" + data.resolve("shared.db");
         var dying = new ArrayList<>(ProcessNode.SMALL_JVM);
@@ -78,7 +78,7 @@ class DeletionScenario {
 
         assertThatThrownBy(() -> Viewers.deletion(first, "a", "end")).isInstanceOf(IOException.class);
         await().atMost(Duration.ofSeconds(180)).until(() -> !first.isAlive());
-        assertThat(stored(store)).as("the cut is where it should be").hasSize(events);
+        assertThat(stored(store)).as("the crash happened at the intended point").hasSize(events);
         assertThat(hasSnapshot(store)).isTrue();
 
         var second = TestNode.start(data.resolve("second"), "--store", store, "--set", "parvi.node.cluster=one");
@@ -95,14 +95,14 @@ class DeletionScenario {
     }
 
     @Tag("long")
-    @ParameterizedTest(name = "'{A, B, C}' delete under load, {0} => what is deleted stays so")
+    @ParameterizedTest(name = "'{A, B, C}' delete under load, {0} => deletions are permanent")
     @ValueSource(strings = {"kill -9 of one node", "kill -9 of all, restart of one"})
-    void deletions_under_load_and_a_fault_are_for_good(String fault) throws IOException {
+    void deletions_under_load_and_a_fault_are_permanent(String fault) throws IOException {
         startThree(SNAPSHOT_OFTEN);
-        var load = Viewers.start(nodes, CLIENTS, VIEWERS, told);
+        var load = Viewers.start(nodes, CLIENTS, VIEWERS, deletions);
         pause(Duration.ofSeconds(4));
         awaitEnough();
-        var witnesses = inflict(fault);
+        var witnesses = inject(fault);
         pause(Duration.ofSeconds(6));
         load.close();
 
@@ -111,22 +111,22 @@ class DeletionScenario {
 
     @Tag("long")
     @Test
-    void deletions_under_load_and_a_freeze_are_for_good() throws IOException {
-        deletions_under_load_and_a_fault_are_for_good("freeze of one node for 10 s");
+    void deletions_under_load_and_a_freeze_are_permanent() throws IOException {
+        deletions_under_load_and_a_fault_are_permanent("freeze of one node for 10 s");
     }
 
     @Tag("long")
     @Test
-    void deletions_under_load_and_a_crash_are_for_good_on_cassandra_too() throws IOException, InterruptedException {
+    void deletions_under_load_and_a_crash_are_permanent_on_cassandra() throws IOException, InterruptedException {
         try (var servers = CassandraServers.start(1, data.resolve("cassandra"), progress -> {})) {
             var contact = servers.contactPoint();
             var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort();
             EventStore.migrate(config(url));
             startThree("--store", url, "--set", "parvi.sharding.snapshot-every=3");
-            var load = Viewers.start(nodes, CLIENTS, VIEWERS, told);
+            var load = Viewers.start(nodes, CLIENTS, VIEWERS, deletions);
             pause(Duration.ofSeconds(4));
             awaitEnough();
-            var witnesses = inflict("kill -9 of one node");
+            var witnesses = inject("kill -9 of one node");
             pause(Duration.ofSeconds(8));
             load.close();
 
@@ -134,7 +134,7 @@ class DeletionScenario {
         }
     }
 
-    private List<ProcessNode> inflict(String fault) {
+    private List<ProcessNode> inject(String fault) {
         switch (fault) {
             case "kill -9 of one node" -> nodes.get(0).kill();
             case "freeze of one node for 10 s" -> {
@@ -153,24 +153,24 @@ class DeletionScenario {
         return nodes.subList(1, 3);
     }
 
-    /** A node is asked first, and the store when nobody writes to it any more. */
+    /** Checks the answers of the nodes first, and the store after writes have stopped. */
     private void judge(String what, List<ProcessNode> witnesses, String url) throws IOException {
-        for (var witness : witnesses) for (var end : told.deleted().entrySet()) requireDeleted(witness, end);
+        for (var witness : witnesses) for (var end : deletions.deleted().entrySet()) requireDeleted(witness, end);
         nodes.forEach(TestNode::close);
         try (var store = EventStore.open(config(url))) {
-            var violations = told.violations(store);
+            var violations = deletions.violations(store);
             System.out.printf(
-                    "%s while deleting: %d deleted, %d commands acknowledged, %d told that it is gone, %d violations%n",
-                    what, told.deleted().size(), told.size(), told.goneCount(), violations.size());
+                    "%s while deleting: %d deleted, %d commands acknowledged, %d rejected as deleted, %d violations%n",
+                    what, deletions.deleted().size(), deletions.size(), deletions.goneCount(), violations.size());
             assertThat(violations).isEmpty();
         }
-        assertThat(told.deleted()).as("enough was tried").hasSizeGreaterThan(ENOUGH_DELETED);
-        assertThat(told.size()).as("enough was tried").isGreaterThan(ENOUGH);
+        assertThat(deletions.deleted()).as("the load was sufficient").hasSizeGreaterThan(ENOUGH_DELETED);
+        assertThat(deletions.size()).as("the load was sufficient").isGreaterThan(ENOUGH);
     }
 
     private void requireDeleted(TestNode witness, Map.Entry<String, Deletions.Deleted> end) throws IOException {
         var viewer = end.getKey();
-        // A node that is not served yet says 503; whatever else it says is its answer.
+        // A node that is not serving yet returns 503. Any other status is final.
         var read = await().atMost(Duration.ofSeconds(180))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(
@@ -180,7 +180,7 @@ class DeletionScenario {
         var again = Viewers.deletion(witness, viewer, end.getValue().key());
         assertThat(again.statusCode()).as(viewer + " answers " + again.body()).isEqualTo(204);
         assertThat(Driver.revision(again)).isEqualTo(end.getValue().revision());
-        var earlier = told.acknowledgedAmong(viewer);
+        var earlier = deletions.acknowledgedAmong(viewer);
         if (earlier.isEmpty()) return;
         var retried = watch(witness, viewer, earlier.get());
         assertThat(retried.statusCode())
@@ -227,7 +227,7 @@ class DeletionScenario {
 
     private void awaitEnough() {
         await().atMost(Duration.ofSeconds(90))
-                .until(() -> told.size() > ENOUGH && told.deleted().size() > ENOUGH_DELETED);
+                .until(() -> deletions.size() > ENOUGH && deletions.deleted().size() > ENOUGH_DELETED);
     }
 
     private static void pause(Duration time) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** What clients were told of viewers that are watching and being deleted, and the judgement over it. */
+/** Records and checks the answers that clients get while viewers watch titles and are deleted. */
 final class Deletions {
     private final List<Watched> watched = new ArrayList<>();
     private final Map<String, Deleted> deleted = new HashMap<>();
@@ -20,7 +20,7 @@ final class Deletions {
     synchronized void watched(String viewer, String key, long revision, long beganNanos) {
         watched.add(new Watched(viewer, key, revision));
         var end = deleted.get(viewer);
-        if (end != null && end.toldNanos < beganNanos)
+        if (end != null && end.acknowledgedNanos < beganNanos)
             violations.add("applied after its deletion: " + viewer + " " + key + " at " + revision);
     }
 
@@ -29,7 +29,7 @@ final class Deletions {
         if (other != null) violations.add("deleted twice: " + viewer + " by " + other.key + " and " + key);
     }
 
-    /** A command was told that its viewer is deleted; so somebody's deletion is stored, though perhaps not yet acknowledged. */
+    /** Records that a command was rejected because its viewer is deleted. The deletion is stored, but may not be acknowledged yet. */
     synchronized void gone(String viewer) {
         gone++;
     }
@@ -38,9 +38,9 @@ final class Deletions {
         violations.add("undecided: " + what);
     }
 
-    /** The key of some command of this viewer that was acknowledged. */
+    /** Returns the key of any acknowledged command of this viewer. */
     synchronized Optional<String> acknowledgedAmong(String viewer) {
-        var of = watched.stream().filter(told -> told.viewer.equals(viewer)).toList();
+        var of = watched.stream().filter(ack -> ack.viewer.equals(viewer)).toList();
         return of.isEmpty()
                 ? Optional.empty()
                 : Optional.of(of.get(ThreadLocalRandom.current().nextInt(of.size())).key);
@@ -58,22 +58,22 @@ final class Deletions {
         return gone;
     }
 
-    /** Everything that breaks the promise, in words; nobody writes to the store any more. */
+    /** Returns a description of each violation. Writes to the store must have stopped. */
     synchronized List<String> violations(EventStore store) {
         var all = new ArrayList<>(violations);
         var revisions = new HashMap<String, String>();
-        for (var told : watched) {
-            var end = deleted.get(told.viewer);
-            if (end != null && told.revision >= end.revision)
-                all.add("applied behind a tombstone: " + told + ", deleted at " + end.revision);
-            var other = revisions.putIfAbsent(told.viewer + " " + told.revision, told.key);
-            if (other != null && !other.equals(told.key)) all.add("twice: " + told + " and " + other);
+        for (var ack : watched) {
+            var end = deleted.get(ack.viewer);
+            if (end != null && ack.revision >= end.revision)
+                all.add("applied after a tombstone: " + ack + ", deleted at " + end.revision);
+            var other = revisions.putIfAbsent(ack.viewer + " " + ack.revision, ack.key);
+            if (other != null && !other.equals(ack.key)) all.add("twice: " + ack + " and " + other);
         }
         deleted.forEach((viewer, end) -> all.addAll(left(store, viewer, end)));
         return all;
     }
 
-    /** Whatever is there of a deleted viewer, but its tombstone. */
+    /** Describes the remaining data of a deleted viewer, except its tombstone. */
     private List<String> left(EventStore store, String viewer, Deleted end) {
         var entity = "playback/" + viewer;
         var left = new ArrayList<String>();
@@ -86,15 +86,15 @@ final class Deletions {
                 .join()
                 .ifPresent(snapshot -> left.add("a snapshot is left of " + viewer + ": " + snapshot.revision()));
         watched.stream()
-                .filter(told -> told.viewer.equals(viewer))
-                .filter(told -> !store.find(entity, told.key).join().isEmpty())
-                .forEach(told -> left.add("an outcome is left: " + told));
+                .filter(ack -> ack.viewer.equals(viewer))
+                .filter(ack -> !store.find(entity, ack.key).join().isEmpty())
+                .forEach(ack -> left.add("an outcome is left: " + ack));
         return left;
     }
 
-    /** One 2xx. */
+    /** One acknowledged command. */
     private record Watched(String viewer, String key, long revision) {}
 
     /** One deletion that was acknowledged. */
-    record Deleted(String key, long revision, long toldNanos) {}
+    record Deleted(String key, long revision, long acknowledgedNanos) {}
 }

@@ -21,15 +21,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code {A, B, C}} under load, and the disk of their store fails them. */
+/** {@code {A, B, C}} under load while the disk of their store fails. */
 final class DiskScenario {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int CLIENTS = 6;
     private static final int ENTITIES = 40;
     private static final int ENOUGH = 200;
     private static final String SHORT = "1";
-    private static final String PATIENT = "9";
-    private static final Set<Integer> NOT_NOW = Set.of(503, 504);
+    private static final String LONG_TIMEOUT = "9";
+    private static final Set<Integer> RETRYABLE = Set.of(503, 504);
 
     private final History history = new History();
     private final AtomicInteger keys = new AtomicInteger();
@@ -45,18 +45,18 @@ final class DiskScenario {
         judge("power loss", history.violations(driver.revisions(cluster.node("B"))));
     }
 
-    /** What a node writes first it needs to come back at all, and the kernel keeps it in memory for a while. */
+    /** A node needs its first writes to restart at all, but the kernel keeps them in memory for a while. */
     @Test
     @ClusterTest(nodes = 1, needs = Needs.DISK)
-    void a_cluster_that_has_just_begun_comes_back(TestCluster cluster) throws IOException {
-        assertThat(deposit(cluster, "A", PATIENT).statusCode()).isEqualTo(200);
+    void a_newly_started_cluster_recovers(TestCluster cluster) throws IOException {
+        assertThat(deposit(cluster, "A", LONG_TIMEOUT).statusCode()).isEqualTo(200);
         cluster.apply(Fault.losePower());
         cluster.apply(Fault.restart("A"));
         var read = TestNode.send("GET", cluster.node("A").url() + "/account/mine1", "");
         assertThat(Driver.revision(read)).isEqualTo(1);
     }
 
-    /** The control: who does not sync loses what he has acknowledged. */
+    /** The control: a store that does not sync loses acknowledged commands. */
     @Tag("long")
     @Test
     void without_a_sync_a_power_loss_loses_acknowledged_commands(@TempDir Path folder) throws IOException {
@@ -68,7 +68,7 @@ final class DiskScenario {
             cluster.apply(Fault.restart("A"));
             driver.close();
             var lost = history.violations(driver.revisions(cluster.node("A"))).stream()
-                    .filter(told -> told.startsWith("lost") || told.startsWith("twice"))
+                    .filter(violation -> violation.startsWith("lost") || violation.startsWith("twice"))
                     .count();
             System.out.printf(
                     "power loss without a sync: %d acknowledged until then, %d violations%n", acknowledged, lost);
@@ -79,29 +79,29 @@ final class DiskScenario {
     @Tag("long")
     @Test
     @ClusterTest(needs = Needs.DISK)
-    void what_a_disk_does_not_take_is_not_acknowledged(TestCluster cluster) throws IOException {
+    void failed_disk_writes_are_not_acknowledged(TestCluster cluster) throws IOException {
         var driver = loaded(cluster);
         cluster.apply(Fault.slowDisk(Duration.ofMillis(10)));
-        assertThat(answers(cluster, PATIENT)).as("only time is lost").containsOnly(200);
+        assertThat(answers(cluster, LONG_TIMEOUT)).as("a slow disk only delays answers").containsOnly(200);
         cluster.apply(Fault.mendDisk());
 
         cluster.apply(Fault.fillDisk());
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(deposit(cluster, "A", SHORT).statusCode()).isIn(NOT_NOW));
-        assertThat(answers(cluster, SHORT)).as("never a success, never a fault").isSubsetOf(NOT_NOW);
+                        assertThat(deposit(cluster, "A", SHORT).statusCode()).isIn(RETRYABLE));
+        assertThat(answers(cluster, SHORT)).as("neither a success nor an internal error").isSubsetOf(RETRYABLE);
         for (var node : cluster.nodes())
             assertThat(TestNode.send("GET", node.url() + "/account/e0", "").statusCode())
                     .isEqualTo(200);
         cluster.apply(Fault.clearDisk());
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(answers(cluster, SHORT)).containsOnly(200));
         assertThat(cluster.nodes()).allMatch(TestNode::isAlive);
 
         cluster.apply(Fault.failDisk());
-        // A node notices when it has something to write.
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            assertThat(answers(cluster, SHORT)).isSubsetOf(NOT_NOW);
+        // A node detects the failure only when it writes.
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            assertThat(answers(cluster, SHORT)).isSubsetOf(RETRYABLE);
             assertThat(cluster.nodes()).allMatch(DiskScenario::hasStopped);
         });
         cluster.apply(Fault.mendDisk());
@@ -111,8 +111,8 @@ final class DiskScenario {
     }
 
     private Driver loaded(TestCluster cluster) {
-        var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history).patient();
-        await().atMost(PATIENCE).until(() -> history.size() > ENOUGH);
+        var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history).withLongTimeout();
+        await().atMost(TIMEOUT).until(() -> history.size() > ENOUGH);
         return driver;
     }
 
@@ -121,7 +121,7 @@ final class DiskScenario {
         assertThat(violations).isEmpty();
     }
 
-    /** What every node says to a few commands. */
+    /** Returns the answers of every node to a few commands. */
     private Set<Integer> answers(TestCluster cluster, String seconds) throws IOException {
         var statuses = new TreeSet<Integer>();
         for (var n = 0; n < 2; n++)
@@ -130,7 +130,7 @@ final class DiskScenario {
         return statuses;
     }
 
-    /** To an entity that the load leaves alone, each time another one. */
+    /** Deposits into a new entity that the load does not use. */
     private HttpResponse<String> deposit(TestCluster cluster, String node, String seconds) throws IOException {
         var key = "key-" + keys.incrementAndGet();
         var url = cluster.node(node).url() + "/account/mine" + keys.get() + "/deposit";

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that know only a name, as the pods of a StatefulSet do. */
+/** Tests cluster formation from only a DNS name, as in a StatefulSet. */
 @Timeout(900)
 final class DnsFormationIT {
     private static final String NAME = "_management._tcp.nodes.parvi.test";
-    /** A node that may found a cluster alone has done so before it has asked so often. */
+    /** A node that may form a cluster alone does so before it has sent this many queries. */
     private static final int MANY = 30;
 
     @TempDir
@@ -53,8 +53,8 @@ final class DnsFormationIT {
         nodes.awaitOneCluster();
         deposit(nodes.get(0), "first");
 
-        // All come back with other ports, as pods do with other addresses.
-        for (var n = 0; n < 3; n++) names.strike(managementPort(nodes.get(n)));
+        // All nodes restart on other ports, as pods restart with other addresses.
+        for (var n = 0; n < 3; n++) names.unlist(managementPort(nodes.get(n)));
         nodes.killAll();
         for (var n = 0; n < 3; n++) list(nodes.add(3));
         nodes.awaitOneCluster();
@@ -65,7 +65,7 @@ final class DnsFormationIT {
 
     @Tag("long")
     @Test
-    void one_of_three_founds_nothing_until_it_finds_another() throws IOException {
+    void one_of_three_nodes_forms_no_cluster_until_it_finds_another() throws IOException {
         list(nodes.add(3));
         var asked = names.asked();
         await().atMost(TestNode.START_MAX).until(() -> names.asked() > asked + MANY);
@@ -77,17 +77,17 @@ final class DnsFormationIT {
 
     @Tag("long")
     @Test
-    void a_majority_founds_the_cluster_and_later_nodes_join_it() {
+    void a_majority_forms_the_cluster_and_later_nodes_join_it() {
         for (var n = 0; n < 2; n++) list(nodes.add(3));
         nodes.awaitOneCluster();
         list(nodes.add(3));
         nodes.awaitOneCluster();
     }
 
-    /** The name of a service is enough in a pod: its name servers are told the rest by what is searched for it. */
+    /** In a pod, the name of a service is enough, because the resolver appends the search domains. */
     @Tag("long")
     @Test
-    void a_short_name_is_looked_for_in_the_domains_of_the_machine() {
+    void a_short_name_is_resolved_with_the_search_domains() {
         var shortly = new String[] {
             "parvi.node.formation.dns=_management._tcp.nodes",
             "pekko.io.dns.async-dns.search-domains=[\"elsewhere.test\", \"parvi.test\"]"
@@ -97,18 +97,18 @@ final class DnsFormationIT {
     }
 
     @Test
-    void one_of_three_nodes_alone_founds_no_cluster() {
+    void one_of_three_nodes_alone_forms_no_cluster() {
         list(nodes.add(3, "parvi.node.formation.give-up-after=15s"));
 
-        nodes.awaitLonelyEnd();
+        nodes.awaitExitWithoutPeers();
         assertThat(nodes.get(0).logged()).contains(NAME + " lists so many nodes: 1");
         assertThat(names.asked()).isPositive();
     }
 
-    /** The control: only the majority keeps the one of three from founding a cluster of its own. */
+    /** The control: only the required majority prevents one of three nodes from forming its own cluster. */
     @Tag("long")
     @Test
-    void one_that_need_not_hear_a_majority_founds_a_cluster_alone() throws IOException {
+    void a_node_that_requires_no_majority_forms_a_cluster_alone() throws IOException {
         list(nodes.add(3, "parvi.node.formation.required-contact-points=1"));
 
         nodes.awaitOneCluster();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code parvi drill} as a person runs it. The control in which it must find what is wrong is the evidence's. */
+/** Runs {@code parvi drill} as a user does. {@code EvidenceIT} runs the control, in which it must find violations. */
 class DrillScenario {
     @TempDir
     Path folder;
@@ -20,7 +20,7 @@ class DrillScenario {
     void a_drill_passes_and_writes_its_report() throws Exception {
         var drill = drill("--seed", "262", "--seconds", "10", "--nodes", "2", "--only", "kill-one");
 
-        assertThat(drill.exit).as(drill.told).isZero();
+        assertThat(drill.exit).as(drill.output).isZero();
         assertThat(drill.answer)
                 .contains("\"passed\":true")
                 .contains("\"lost\":0")
@@ -29,11 +29,11 @@ class DrillScenario {
     }
 
     @Test
-    void a_mistake_is_one_sentence() throws Exception {
+    void an_invalid_option_is_reported_in_one_sentence() throws Exception {
         var drill = drill("--type", "room", "--send", "hold {\"nights\": \"many\"}");
 
         assertThat(drill.exit).isEqualTo(2);
-        assertThat(drill.told)
+        assertThat(drill.output)
                 .startsWith("parvi: --send \"hold")
                 .contains("invalid HoldRequest")
                 .hasLineCount(1);
@@ -56,20 +56,20 @@ class DrillScenario {
         command.addAll(List.of(options));
         command.addAll(List.of("--json", "--report", report.toString()));
         var answer = folder.resolve("answer");
-        var told = folder.resolve("told");
+        var output = folder.resolve("told");
         var process = new ProcessBuilder(command)
                 .redirectOutput(answer.toFile())
-                .redirectError(told.toFile())
+                .redirectError(output.toFile())
                 .start();
         if (!process.waitFor(10, TimeUnit.MINUTES)) process.destroyForcibly().waitFor();
-        System.out.println(Files.readString(told));
+        System.out.println(Files.readString(output));
         return new Drill(
                 process.exitValue(),
                 Files.readString(answer),
-                Files.readString(told),
+                Files.readString(output),
                 Files.exists(report) ? Files.readString(report) : "");
     }
 
-    /** What came out of one. */
-    private record Drill(int exit, String answer, String told, String report) {}
+    /** The result of one run. */
+    private record Drill(int exit, String answer, String output, String report) {}
 }

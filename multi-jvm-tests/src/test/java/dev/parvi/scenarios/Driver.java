@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
- * A bounded load of deposits of one, each with its own key, to random entities through random nodes. A command without an answer
- * is sent again with its key, through another node, until its outcome is known. Clients pause between commands, as people do: what
- * is looked for takes nodes that start and detectors that are not starved, not many commands.
+ * A bounded load of deposits of one, each with its own key, to random entities through random nodes. A command without
+ * an answer is retried with its key, through another node, until its outcome is known. Clients pause between commands:
+ * the scenarios need CPU time for starting nodes and failure detectors, not many commands.
  */
 final class Driver implements AutoCloseable {
     private static final Pattern BALANCE = Pattern.compile("\"balance\":\"(\\d+)\"");
@@ -38,7 +38,7 @@ final class Driver implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicInteger bursts = new AtomicInteger();
     private volatile int entities;
-    private volatile Duration patience = DECIDE_MAX;
+    private volatile Duration timeout = DECIDE_MAX;
     private final Map<TestNode, Long> avoidedUntil = new ConcurrentHashMap<>();
 
     private Driver(List<? extends TestNode> nodes, String prefix, int entities, History history) {
@@ -52,7 +52,7 @@ final class Driver implements AutoCloseable {
         return start(nodes, clients, "e", entities, history);
     }
 
-    /** @param prefix of the names of the entities, for a cluster that has seen another load */
+    /** @param prefix the prefix of the entity ids, for a cluster that has served another load */
     static Driver start(List<? extends TestNode> nodes, int clients, String prefix, int entities, History history) {
         var driver = new Driver(nodes, prefix, entities, history);
         for (var client = 0; client < clients; client++) {
@@ -64,18 +64,18 @@ final class Driver implements AutoCloseable {
         return driver;
     }
 
-    /** For a scenario in which nobody serves until a node has started again. */
-    Driver patient() {
-        patience = TestNode.START_MAX.plus(DECIDE_MAX);
+    /** Extends the timeout, for scenarios in which the cluster is unavailable until a node has restarted. */
+    Driver withLongTimeout() {
+        timeout = TestNode.START_MAX.plus(DECIDE_MAX);
         return this;
     }
 
-    /** From now on there are so many entities. */
+    /** Sets the number of entities for later commands. */
     void widen(int more) {
         entities = more;
     }
 
-    /** Sends so many commands to this node at once; those that it does not answer are sent again through any. */
+    /** Sends this many commands to the node at once. Unanswered commands are retried through any node. */
     CompletableFuture<Void> burst(TestNode first, int commands) {
         var name = "burst-" + bursts.incrementAndGet() + "-";
         var pool = Executors.newFixedThreadPool(BURST_THREADS);
@@ -93,18 +93,18 @@ final class Driver implements AutoCloseable {
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
     }
 
-    /** Stops the load and waits until every command that was sent is decided. */
+    /** Stops the load and waits until the outcome of every command is known. */
     @Override
     public void close() {
         isRunning.set(false);
         try {
-            for (var thread : threads) thread.join(patience.plusSeconds(20).toMillis());
+            for (var thread : threads) thread.join(timeout.plusSeconds(20).toMillis());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** The revision of every entity, read through this node; none of one that the node cannot read. */
+    /** Returns the revision of every entity, read through this node. Omits entities that the node cannot read. */
     Map<String, Long> revisions(TestNode node) throws IOException {
         var revisions = new HashMap<String, Long>();
         for (var entity = 0; entity < entities; entity++) {
@@ -137,7 +137,7 @@ final class Driver implements AutoCloseable {
 
     private void decide(String entity, String key) {
         var begun = System.nanoTime();
-        while (System.nanoTime() - begun < patience.toNanos()) {
+        while (System.nanoTime() - begun < timeout.toNanos()) {
             var node = choose();
             if (sendOnce(node, entity, key)) return;
             if (node.isAlive()) history.requestFailed();

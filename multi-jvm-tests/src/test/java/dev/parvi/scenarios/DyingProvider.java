@@ -8,8 +8,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
 /**
- * {@code dying:<url>} opens the real store, and ends the process, between two instructions, when it is first told to do what the system
- * property {@code dying.at} names: the crash that a {@code kill -9} may or may not hit.
+ * {@code dying:<url>} opens the real store, and halts the process at the first call of the operation that the system
+ * property {@code dying.at} names. A {@code kill -9} would hit this point only by chance.
  */
 public final class DyingProvider implements EventStore.Provider {
     static final String AT = "dying.at";
@@ -44,6 +44,6 @@ public final class DyingProvider implements EventStore.Provider {
 
     @Override
     public String migrate(PersistenceSettings settings, Config config) {
-        return "what dies has no tables of its own";
+        return "the crashing store has no tables of its own";
     }
 }

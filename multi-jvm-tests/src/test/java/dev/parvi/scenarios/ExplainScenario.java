@@ -29,16 +29,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code {A, B, C}} with a problem that somebody planted: any node says which it is. */
+/** {@code {A, B, C}} with an injected problem: every node must diagnose it. */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ExplainScenario {
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
-    /** A frozen node is to keep its shards until it is killed. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
+    /** A frozen node must keep its shards until it is killed. */
     private static final String STABLE_AFTER = "parvi.node.failure.stable-after=100s";
 
     private static final int CALLERS = 16;
-    /** So many commands are looked at. */
+    /** The number of commands that are examined. */
     private static final int ENOUGH = 8;
 
     private static final int ENTITIES = 60;
@@ -69,10 +69,10 @@ final class ExplainScenario {
 
     @Test
     @Order(1)
-    void of_an_entity_that_is_well_nothing_is_found() throws IOException {
+    void a_healthy_entity_has_no_findings() throws IOException {
         deposit("well", "k1");
         for (var node : nodes)
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .untilAsserted(() -> assertThat(explain(node, "account/well"))
                             .contains("\"phase\":\"LIVE\"", "\"revision\":\"1\"", "\"findings\":[]")
@@ -100,7 +100,7 @@ final class ExplainScenario {
 
     @Test
     @Order(3)
-    void code_that_waits() throws IOException {
+    void a_blocking_handler() throws IOException {
         var url = nodes.get(1).url() + "/ledger/l/add";
 
         finds("ledger/l", "slow-code", () -> TestNode.send("POST", url, "{\"amount\": 1}"));
@@ -136,8 +136,8 @@ final class ExplainScenario {
         assertThat(lost).as("entities of the last node").isNotEmpty();
 
         last.freeze();
-        // Who asks whether the node lives does not wait behind answers that take seconds.
-        await().atMost(PATIENCE).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+        // Liveness checks must not wait behind requests that take seconds.
+        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
             var many = askedByMany(lost.get(0));
             assertThat(status(nodes.get(0).managementUrl() + "/alive")).isEqualTo(200);
             var isFirst = many.stream().anyMatch(answer -> !answer.isDone());
@@ -147,7 +147,7 @@ final class ExplainScenario {
         assertThat(explain(nodes.get(0), lost.get(0)))
                 .contains("\"code\":\"shard-without-owner\"", "\"stored\":{\"revision\":\"1\"");
         last.kill();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(
                         () -> assertThat(explain(nodes.get(0), lost.get(0))).contains("\"findings\":[]"));
@@ -169,20 +169,20 @@ final class ExplainScenario {
     }
 
     private static void keepAsking(AtomicBoolean isOver) {
-        var end = System.nanoTime() + 2 * PATIENCE.toNanos();
+        var end = System.nanoTime() + 2 * TIMEOUT.toNanos();
         while (!isOver.get() && System.nanoTime() < end) {
             try {
                 TestNode.send("POST", nodes.get(1).url() + "/account/hot/deposit", "{\"amount\": 1}");
             } catch (IOException again) {
-                // Whoever asks too often may be refused.
+                // Excess requests may be refused.
             }
         }
     }
 
-    /** Each node says so, and nothing else, while it is asked for something again and again. */
+    /** Requires that each node reports only this finding while it receives repeated requests. */
     private static void finds(String entity, String code, Request request) {
         for (var node : nodes)
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .untilAsserted(() -> {
                         for (var n = 0; n < ENOUGH; n++) request.send();

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Follows the change feed of a store beside the nodes that write to it, as a projection would: keeps the revision of each entity. */
+/** Follows the change feed of a store while nodes write to it, as a projection does, and tracks the revision of each entity. */
 final class FeedFollower implements AutoCloseable {
     private static final int PAGE = 200;
 
@@ -18,7 +18,7 @@ final class FeedFollower implements AutoCloseable {
     private final List<String> faults = new ArrayList<>();
     private final Thread thread = new Thread(this::run, "feed");
     private volatile boolean isOver;
-    private volatile long told;
+    private volatile long delivered;
 
     private FeedFollower(EventStore store) {
         this.store = store;
@@ -31,17 +31,17 @@ final class FeedFollower implements AutoCloseable {
         return follower;
     }
 
-    /** The revision up to which each entity's events were told, by its name in the store. */
+    /** Returns the last delivered revision of each entity, by its name in the store. */
     Map<String, Long> reached() {
         return Map.copyOf(reached);
     }
 
-    /** Events, those that were told again included. */
-    long told() {
-        return told;
+    /** Returns the number of delivered events, including duplicates. */
+    long delivered() {
+        return delivered;
     }
 
-    /** Events that came before one that they follow. */
+    /** Returns the events that arrived before their predecessors. */
     synchronized List<String> faults() {
         return List.copyOf(faults);
     }
@@ -55,7 +55,7 @@ final class FeedFollower implements AutoCloseable {
                 cursor = page.next();
                 if (page.isLast()) Thread.sleep(100);
             } catch (CompletionException unserved) {
-                // As after any silence: again, from the same cursor.
+                // Retry from the same cursor, as after any missing response.
             } catch (InterruptedException over) {
                 return;
             }
@@ -63,7 +63,7 @@ final class FeedFollower implements AutoCloseable {
     }
 
     private synchronized void take(StoredEvent event) {
-        told++;
+        delivered++;
         var before = reached.getOrDefault(event.entity(), 0L);
         if (event.revision() > before + 1) faults.add(event.entity() + " at " + event.revision() + " after " + before);
         if (event.revision() == before + 1) reached.put(event.entity(), event.revision());

@@ -25,22 +25,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code freeze A; A | {B, C}; thaw A}: the owner of a third of the entities stops, is cut off, and wakes up inside the cut. It takes
- * itself for the owner for as long as its failure detector needs, it can reach the store, and clients can reach it. Others own its
- * entities by then.
+ * {@code freeze A; A | {B, C}; thaw A}: the owner of a third of the entities is paused, is cut off, and resumes during
+ * the partition. It acts as the owner until its failure detector reacts, it can reach the store, and clients can reach
+ * it. Other nodes own its entities by then.
  */
-@Order(1) // It takes longest; begun last, it would end alone.
+@Order(1) // The longest scenario starts first, so that it overlaps with the others.
 class FreezeAndCutScenario {
     private static final int CLIENTS = Integer.getInteger("parvi.scenario.clients", 6);
     private static final int ENTITIES = Integer.getInteger("parvi.scenario.entities", 60);
     /**
-     * How long the node that wakes up takes itself for a member. The others do not wait for it: to them its host accepts no connections. It
-     * must answer a few requests in this time, so it is long.
+     * How long the resumed node considers itself a member. The others do not wait for it, because its host accepts no
+     * connections from them. The time is long, because the node must answer a few requests within it.
      */
     private static final String STABLE_AFTER = "parvi.node.failure.stable-after=10s";
 
     private static final Duration LEAVES_WITHIN = Duration.ofSeconds(180);
-    /** How long clients write before the fault and after the thaw; more for more commands. */
+    /** How long clients write before the fault and after the thaw. Increase it for more commands. */
     private static final Duration CALM = Duration.ofSeconds(Long.getLong("parvi.scenario.calm-seconds", 1));
 
     private static final int ENOUGH = 200;
@@ -64,47 +64,47 @@ class FreezeAndCutScenario {
     }
 
     @AfterAll
-    static void stop_the_ring() {
+    static void stop_cassandra() {
         if (ring != null) ring.close();
     }
 
     @Test
-    void on_one_file_nothing_is_lost() throws IOException {
+    void on_sqlite_nothing_is_lost() throws IOException {
         var evidence = untilShown(
                 tries -> freezeAndCut("SQLite", file(), List.of()),
                 shown -> shown.refused() > 0 || !shown.violations().isEmpty() || shown.gone() > 0);
 
         assertThat(evidence.violations()).isEmpty();
         assertThat(evidence.gone()).isZero();
-        assertThat(evidence.refused()).as("the stale owner tried").isPositive();
+        assertThat(evidence.refused()).as("the stale owner tried to write").isPositive();
     }
 
     @Tag("long")
     @Test
-    void on_a_ring_of_three_nothing_is_lost() throws IOException {
+    void on_three_cassandra_servers_nothing_is_lost() throws IOException {
         var contact = ring().contactPoint();
         var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/scenario";
         var evidence = freezeAndCut("Cassandra, three nodes", url, List.of());
 
         assertThat(evidence.violations()).isEmpty();
         assertThat(evidence.gone()).isZero();
-        assertThat(evidence.refused()).as("the stale owner tried").isPositive();
+        assertThat(evidence.refused()).as("the stale owner tried to write").isPositive();
     }
 
-    /** The control: without a fence the same must show revisions that were acknowledged twice, or entities that cannot be read any more. */
+    /** The control: without fencing, the scenario must produce revisions that were acknowledged twice, or unreadable entities. */
     @Test
-    void without_a_fence_acknowledged_commands_are_lost() throws IOException {
+    void without_fencing_acknowledged_commands_are_lost() throws IOException {
         var evidence = untilShown(
-                tries -> freezeAndCut("SQLite without a fence", "unfenced:" + file(), List.of()),
+                tries -> freezeAndCut("SQLite without fencing", "unfenced:" + file(), List.of()),
                 shown -> shown.twice() + shown.gone() > 0);
 
         assertThat(evidence.twice() + evidence.gone()).isPositive();
     }
 
-    /** The other control, and what the fence is for: the same ring, with the journal that Pekko has for it. */
+    /** The second control shows why fencing is needed: it uses Pekko's journal on the same Cassandra cluster. */
     @Tag("long")
     @Test
-    void with_the_stock_journal_on_a_ring_of_three_acknowledged_commands_are_lost() throws IOException {
+    void with_the_stock_journal_on_three_cassandra_servers_acknowledged_commands_are_lost() throws IOException {
         var evidence = untilShown(
                 tries -> {
                     var stock = new StockJournal(ring(), "stock" + tries);
@@ -117,7 +117,7 @@ class FreezeAndCutScenario {
         assertThat(evidence.gone()).isPositive();
     }
 
-    /** Each try begins with empty stores and a history of its own. */
+    /** Each attempt begins with empty stores and a new history. */
     private Evidence untilShown(Trial trial, Predicate<Evidence> isShown) throws IOException {
         var evidence = trial.run(1);
         for (var tries = 2; tries <= TRIES_MAX && !isShown.test(evidence); tries++) {
@@ -132,7 +132,7 @@ class FreezeAndCutScenario {
         return "sqlite:" + data.resolve("parvi.db");
     }
 
-    /** One ring for all that need one: its start takes longer than a scenario. */
+    /** Returns the Cassandra cluster. All tests share it, because its start takes longer than a scenario. */
     private static CassandraServers ring() {
         if (ring == null) ring = CassandraServers.start(3, ringFolder, progress -> {});
         return ring;
@@ -152,7 +152,7 @@ class FreezeAndCutScenario {
         var payers = new OutdatedRejections();
         payers.deposit(cluster.node("B"), 1);
 
-        // Inside a transaction it would keep all others from writing, and not live to see the thaw.
+        // Frozen inside a transaction, the node would block all writers and be killed before the thaw.
         WriteLock.freeze(
                 false,
                 data.resolve("parvi.db"),
@@ -161,9 +161,9 @@ class FreezeAndCutScenario {
         var delayed = DelayedCommands.send(cluster.node("B"));
         pause(CALM);
         cluster.apply(Fault.partition("A | B C"));
-        // Fills the sockets of the frozen node: the first that it does is to carry these out.
+        // Fills the sockets of the frozen node, so that it handles these commands first when it resumes.
         var early = driver.burst(stale, 2 * ENTITIES);
-        // And these it has never seen: it is to load what others have written meanwhile, and be the newer writer.
+        // These entities are new to it: it must load what others have written, and become the newer writer.
         driver.widen(2 * ENTITIES);
         // Returns when the others own all entities and have written to each.
         driver.burst(cluster.node("B"), 2 * ENTITIES).join();
@@ -193,7 +193,7 @@ class FreezeAndCutScenario {
 
     private Evidence judge(String what, List<String> violations, Map<String, Long> restarted) throws IOException {
         var twice =
-                violations.stream().filter(told -> told.startsWith("twice: ")).count();
+                violations.stream().filter(violation -> violation.startsWith("twice: ")).count();
         var gone = history.gone(restarted);
         var refused = refusedAtTheStaleOwner();
         System.out.printf(
@@ -206,11 +206,11 @@ class FreezeAndCutScenario {
                 refused,
                 violations.size(),
                 violations.isEmpty() ? "" : ", such as " + violations.get(0));
-        assertThat(history.size()).as("enough was tried").isGreaterThan(ENOUGH);
+        assertThat(history.size()).as("the load was sufficient").isGreaterThan(ENOUGH);
         return new Evidence(twice, gone, refused, violations);
     }
 
-    /** It has left by now, so its log tells. */
+    /** Reads the number from the node's log, because the node has left by now. */
     private long refusedAtTheStaleOwner() throws IOException {
         try (var lines = Files.lines(cluster.node("A").log())) {
             return lines.filter(line -> line.contains("another writer has appended events"))
@@ -226,7 +226,7 @@ class FreezeAndCutScenario {
         }
     }
 
-    /** What a run came to; {@code gone} is what a new node finds missing, the others are what clients and logs say. */
+    /** The result of a run. {@code gone} counts the commands that a new node finds missing; the rest comes from clients and logs. */
     private record Evidence(long twice, long gone, long refused, List<String> violations) {}
 
     private interface Trial {

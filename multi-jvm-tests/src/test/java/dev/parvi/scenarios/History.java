@@ -7,7 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
-/** What clients were told, and the judgement over it. Each command adds one to its entity, so a revision is also a balance. */
+/** Records and checks the answers that clients get. Each command adds one to its entity, so a revision is also a balance. */
 final class History {
     private final List<Acknowledgement> acknowledgements = new ArrayList<>();
     private final List<String> undecided = new ArrayList<>();
@@ -17,12 +17,12 @@ final class History {
         acknowledgements.add(acknowledgement);
     }
 
-    /** A command of which nobody knows what became: counts as a violation. */
+    /** Records a command with an unknown outcome, which counts as a violation. */
     synchronized void undecided(String entity, String key) {
         undecided.add(entity + " " + key);
     }
 
-    /** A node that lives did not answer a request with 2xx, though it may have answered the retry. */
+    /** Records that a running node did not answer a request with 2xx. The retry may have succeeded. */
     synchronized void requestFailed() {
         requestsFailed++;
     }
@@ -35,7 +35,7 @@ final class History {
         return acknowledgements.size();
     }
 
-    /** The longest time between two acknowledgements of one entity, and the first after {@code sinceNanos} among them. */
+    /** Returns the longest time between two acknowledgements of one entity, including the time from {@code sinceNanos} to the first. */
     synchronized Duration longestGap(long sinceNanos) {
         var last = new HashMap<String, Long>();
         var longest = 0L;
@@ -48,7 +48,7 @@ final class History {
     }
 
     /**
-     * Everything that breaks the promise, in words.
+     * Returns a description of each violation.
      *
      * @param revisions the revision of each entity at the end, read from the store through a node
      */
@@ -58,17 +58,17 @@ final class History {
         var keyOf = new HashMap<String, String>();
         var revisionOf = new HashMap<String, Long>();
         var keys = new HashMap<String, HashSet<String>>();
-        for (var told : acknowledgements) {
-            var place = told.entity() + " revision " + told.revision();
-            var otherKey = keyOf.putIfAbsent(place, told.key());
-            if (otherKey != null && !otherKey.equals(told.key()))
-                violations.add("twice: " + place + " to " + otherKey + " and " + told.key());
-            var otherRevision = revisionOf.putIfAbsent(told.entity() + " " + told.key(), told.revision());
-            if (otherRevision != null && otherRevision != told.revision())
-                violations.add("applied twice: " + told.key() + " at " + otherRevision + " and at " + told.revision());
-            if (told.balance() != told.revision())
-                violations.add("wrong state: " + place + " with balance " + told.balance());
-            keys.computeIfAbsent(told.entity(), entity -> new HashSet<>()).add(told.key());
+        for (var ack : acknowledgements) {
+            var place = ack.entity() + " revision " + ack.revision();
+            var otherKey = keyOf.putIfAbsent(place, ack.key());
+            if (otherKey != null && !otherKey.equals(ack.key()))
+                violations.add("twice: " + place + " to " + otherKey + " and " + ack.key());
+            var otherRevision = revisionOf.putIfAbsent(ack.entity() + " " + ack.key(), ack.revision());
+            if (otherRevision != null && otherRevision != ack.revision())
+                violations.add("applied twice: " + ack.key() + " at " + otherRevision + " and at " + ack.revision());
+            if (ack.balance() != ack.revision())
+                violations.add("wrong state: " + place + " with balance " + ack.balance());
+            keys.computeIfAbsent(ack.entity(), entity -> new HashSet<>()).add(ack.key());
         }
         keys.forEach((entity, known) -> {
             var revision = revisions.getOrDefault(entity, 0L);
@@ -81,16 +81,16 @@ final class History {
         return violations;
     }
 
-    /** How many commands more were acknowledged than these revisions account for; an entity that is not among them has none. */
+    /** Returns the number of acknowledged commands beyond these revisions. A missing entity counts as revision 0. */
     synchronized long gone(Map<String, Long> revisions) {
         var keys = new HashMap<String, HashSet<String>>();
-        for (var told : acknowledgements)
-            keys.computeIfAbsent(told.entity(), entity -> new HashSet<>()).add(told.key());
+        for (var ack : acknowledgements)
+            keys.computeIfAbsent(ack.entity(), entity -> new HashSet<>()).add(ack.key());
         return keys.entrySet().stream()
                 .mapToLong(known -> Math.max(0, known.getValue().size() - revisions.getOrDefault(known.getKey(), 0L)))
                 .sum();
     }
 
-    /** One 2xx. */
+    /** One acknowledged command. */
     record Acknowledgement(String entity, String key, long revision, long balance, long atNanos) {}
 }

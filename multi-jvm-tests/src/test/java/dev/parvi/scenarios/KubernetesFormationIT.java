@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that ask the Kubernetes API for each other, with Pekko's own discovery. */
+/** Tests cluster formation through the Kubernetes API, with Pekko's discovery. */
 @Timeout(900)
 final class KubernetesFormationIT {
     private static final String LISTED = "Kubernetes for app.kubernetes.io/instance=parvi lists so many nodes: ";
@@ -53,10 +53,10 @@ final class KubernetesFormationIT {
 
     @Tag("long")
     @Test
-    void one_of_three_nodes_alone_founds_no_cluster() {
+    void one_of_three_nodes_alone_forms_no_cluster() {
         list(nodes.add(3, "parvi.node.formation.give-up-after=20s"));
 
-        nodes.awaitLonelyEnd();
+        nodes.awaitExitWithoutPeers();
         assertThat(nodes.get(0).logged()).contains(LISTED + 1);
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A retry that comes hundreds of commands and a crash after its command: the outcome has long left memory. */
+/** Tests a retry after hundreds of other commands and a crash, when the outcome is no longer in memory. */
 class LateRetryScenario {
     private static final int COMMANDS = 400;
 
@@ -19,9 +19,9 @@ class LateRetryScenario {
 
     @Test
     void a_late_retry_gets_the_first_answer_and_changes_nothing() throws IOException {
-        String madeKey;
+        String generatedKey;
         try (var node = TestNode.start(data).awaitReady()) {
-            madeKey = deposit(node, "").headers().firstValue("Idempotency-Key").orElseThrow();
+            generatedKey = deposit(node, "").headers().firstValue("Idempotency-Key").orElseThrow();
             for (var n = 1; n < COMMANDS; n++)
                 assertThat(deposit(node, "k" + n).statusCode()).isEqualTo(200);
             assertReplayed(node, "k1", 2);
@@ -29,7 +29,7 @@ class LateRetryScenario {
         }
         try (var node = TestNode.start(data).awaitReady()) {
             for (var n : List.of(1, 150, 399)) assertReplayed(node, "k" + n, n + 1);
-            assertReplayed(node, madeKey, 1);
+            assertReplayed(node, generatedKey, 1);
             assertThat(Driver.revision(TestNode.send("GET", node.url() + "/account/a", "")))
                     .isEqualTo(COMMANDS);
         }

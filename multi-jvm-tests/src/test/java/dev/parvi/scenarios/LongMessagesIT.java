@@ -72,7 +72,7 @@ final class LongMessagesIT {
         }
     }
 
-    /** Gives the entity two titles that are as long as this in a reply. */
+    /** Adds two titles to the entity that have this length in a reply. */
     private void fill(TestNode node, int replyBytes) throws IOException {
         var half = replyBytes / 2 - 100;
         var missing = replyBytes - titles(half, half).getSerializedSize();

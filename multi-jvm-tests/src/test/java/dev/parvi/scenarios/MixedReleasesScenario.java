@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code roll A B C}: two releases of an application in one cluster. The second one has a command, an event and two fields more. */
+/** {@code roll A B C}: two releases of an application in one cluster. The second one adds a command, an event and two fields. */
 class MixedReleasesScenario {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ENTITIES = 24;
 
     @TempDir
@@ -40,7 +40,7 @@ class MixedReleasesScenario {
         second = release(dev.parvi.scenarios.release2.Ledger.class);
     }
 
-    /** A jar that says which class it brings; the class itself is on the class path. */
+    /** Creates a jar that only names its entity class. The class itself is on the class path. */
     private Path release(Class<?> entity) throws IOException {
         var jars = Files.createDirectory(folder.resolve(entity.getPackageName()));
         try (var jar = new JarOutputStream(Files.newOutputStream(jars.resolve("ledger.jar")))) {
@@ -60,7 +60,7 @@ class MixedReleasesScenario {
     }
 
     @Test
-    void a_release_rolls_in_under_load_and_no_command_is_lost() throws InterruptedException {
+    void a_rolling_upgrade_under_load_loses_no_command() throws InterruptedException {
         for (var n = 0; n < 3; n++) nodes.add(start(first));
         nodes.forEach(TestNode::awaitReady);
         var clients = IntStream.range(0, 4).mapToObj(Client::new).toList();
@@ -73,21 +73,21 @@ class MixedReleasesScenario {
         clients.forEach(Client::end);
         var acknowledged = 0L;
         for (var client : clients) {
-            client.join(PATIENCE.toMillis());
-            assertThat(client.isAlive()).as("a command is not decided").isFalse();
+            client.join(TIMEOUT.toMillis());
+            assertThat(client.isAlive()).as("the outcome of a command is unknown").isFalse();
             assertThat(client.acknowledged).isPositive();
             acknowledged += client.acknowledged;
-            var doubled = await().atMost(PATIENCE)
+            var doubled = await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(
                             () -> ask("POST", 0, client.id + "/double", "{}", "Idempotency-Key", "double"),
                             answer -> answer.statusCode() == 200);
             assertThat(doubled.body()).isEqualTo(total(2 * client.acknowledged));
         }
-        System.out.println("a release rolled in: " + acknowledged + " acknowledged, each applied once");
+        System.out.println("rolling upgrade: " + acknowledged + " acknowledged, each applied once");
     }
 
-    /** Whoever cannot read an event must not go on as if it were not there. */
+    /** A node that cannot read an event must not skip it. */
     @Tag("long")
     @Test
     void an_event_of_the_newer_release_is_never_misread_by_the_older_one() throws IOException {
@@ -98,7 +98,7 @@ class MixedReleasesScenario {
             accept("e" + id + "/add", "{\"amount\":3}", "add");
             var path = "e" + id + "/double";
             // On a busy machine, the outcome of an attempt can be unknown.
-            var answer = await().atMost(PATIENCE)
+            var answer = await().atMost(TIMEOUT)
                     .until(
                             () -> ask("POST", 1, path, "{}", "Idempotency-Key", "double"),
                             each -> each.statusCode() != 504);
@@ -108,7 +108,7 @@ class MixedReleasesScenario {
         assertThat(doubled).as("entities at the newer node").isNotEmpty().hasSizeLessThan(ENTITIES);
 
         nodes.get(1).kill();
-        for (var id = 0; id < ENTITIES; id++) requireHonest(id, doubled.contains(id));
+        for (var id = 0; id < ENTITIES; id++) requireNotMisread(id, doubled.contains(id));
 
         nodes.set(1, start(second).awaitReady());
         nodes.get(0).terminate();
@@ -116,7 +116,7 @@ class MixedReleasesScenario {
         for (var id = 0; id < ENTITIES; id++) {
             var expected = total(doubled.contains(id) ? 6 : 3);
             var entity = "e" + id;
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(
                             () -> assertThat(ask("GET", 0, entity, "").body()).isEqualTo(expected));
@@ -124,19 +124,19 @@ class MixedReleasesScenario {
         System.out.println("events of a newer release: " + doubled.size() + " entities had some, none was misread");
     }
 
-    private void requireHonest(int id, boolean isDoubled) {
-        var answer = await().atMost(PATIENCE)
+    private void requireNotMisread(int id, boolean isDoubled) {
+        var answer = await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(
                         () -> ask("GET", 0, "e" + id, ""),
-                        told -> told.statusCode() == 200
-                                || isDoubled && told.body().contains("quarantined"));
+                        response -> response.statusCode() == 200
+                                || isDoubled && response.body().contains("quarantined"));
         if (isDoubled) assertThat(answer.statusCode()).isNotEqualTo(200);
         else assertThat(answer.body()).isEqualTo(total(3));
     }
 
     private void accept(String path, String body, String key) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> ask("POST", 0, path, body, "Idempotency-Key", key).statusCode() == 200);
     }
@@ -150,7 +150,7 @@ class MixedReleasesScenario {
         return "{\"total\":\"" + total + "\"}";
     }
 
-    /** Adds one to an entity of its own again and again, through one node after the other; sends each command until it is done. */
+    /** Repeatedly adds one to its own entity, through each node in turn. Retries each command until it succeeds. */
     private final class Client extends Thread {
         private final String id;
         private volatile boolean isOver;

@@ -33,10 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** The kit for clusters in tests, with all nodes in this JVM. */
+/** Tests the cluster test kit with all nodes in this JVM. */
 @Order(3)
 final class OneJvmIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int REMOVED = 5;
     private static final int CLIENTS = 4;
     private static final int ENTITIES = 12;
@@ -46,24 +46,24 @@ final class OneJvmIT {
     void nodes_form_a_cluster_serve_end_and_start_again(TestCluster cluster) throws IOException {
         assertThat(membersSeenBy(cluster, "C")).isEqualTo(3);
         for (var n = 1; n <= 3; n++)
-            assertThat(depositAtLast(cluster, "ABC".charAt(n - 1) + "", "k" + n))
+            assertThat(depositWithRetries(cluster, "ABC".charAt(n - 1) + "", "k" + n))
                     .isEqualTo("" + n);
 
         cluster.apply(Fault.terminate("A"));
         assertThat(cluster.node("A").isAlive()).isFalse();
         assertThat(cluster.node("A").exitCode()).isZero();
-        assertThat(depositAtLast(cluster, "B", "k4")).isEqualTo("4");
+        assertThat(depositWithRetries(cluster, "B", "k4")).isEqualTo("4");
         cluster.apply(Fault.restart("A", "B"));
         cluster.apply(Fault.add("D"));
-        assertThat(depositAtLast(cluster, "D", "k5")).isEqualTo("5");
+        assertThat(depositWithRetries(cluster, "D", "k5")).isEqualTo("5");
         cluster.apply(Fault.remove("D"));
 
-        var told = cluster.timeLine(10_000);
-        assertThat(told)
+        var timeLine = cluster.timeLine(10_000);
+        assertThat(timeLine)
                 .containsSubsequence("ready: A, B, C", "terminate A", "restart A B", "ready: A, B, C, D", "remove D");
         for (var node : List.of("A", "B", "C", "D"))
-            assertThat(told).containsPattern("(?m)^\\S+  " + node + "    INFO ");
-        assertThat(told).as("nobody died here without a word but B").containsOnlyOnce("is gone; its entities move");
+            assertThat(timeLine).containsPattern("(?m)^\\S+  " + node + "    INFO ");
+        assertThat(timeLine).as("only B ended without leaving the cluster").containsOnlyOnce("is gone; its entities move");
     }
 
     @Test
@@ -101,9 +101,9 @@ final class OneJvmIT {
                 .findFirst()
                 .orElseThrow();
         try (var newcomers = new Newcomers(survivor)) {
-            await().atMost(PATIENCE).until(() -> newcomers.answered() > 5);
+            await().atMost(TIMEOUT).until(() -> newcomers.answered() > 5);
             cluster.apply(Fault.kill(victim));
-            await().atMost(PATIENCE).until(() -> newcomers.answered() == Newcomers.COUNT);
+            await().atMost(TIMEOUT).until(() -> newcomers.answered() == Newcomers.COUNT);
             System.out.printf("one JVM, kill of %s: shards were placed within %s%n", victim, newcomers.longestWait());
             assertThat(newcomers.longestWait()).isLessThan(Duration.ofSeconds(5));
         }
@@ -111,7 +111,7 @@ final class OneJvmIT {
 
     @Test
     @ClusterTest(inOneJvm = true)
-    void a_node_that_stops_gives_away_one_shard_after_the_other(TestCluster cluster) throws IOException {
+    void a_stopping_node_hands_off_one_shard_at_a_time(TestCluster cluster) throws IOException {
         var history = new History();
         var others = List.of(cluster.node("B"), cluster.node("C"));
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
@@ -127,10 +127,10 @@ final class OneJvmIT {
                 .doesNotContain("have not moved");
     }
 
-    /** The negative control: what only the memory of a node holds goes with it, and the same judge must say so. */
+    /** The negative control: data that is only in the memory of a node is lost with it, and the same checks must detect that. */
     @Test
     @ClusterTest(nodes = 2, inOneJvm = true, settings = "parvi.persistence.store=memory:")
-    void without_a_store_that_outlives_it_a_killed_node_takes_with_it_what_it_acknowledged(TestCluster cluster)
+    void without_a_durable_store_a_killed_node_loses_acknowledged_commands(TestCluster cluster)
             throws IOException {
         var history = new History();
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
@@ -156,7 +156,7 @@ final class OneJvmIT {
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
         awaitMore(history);
         cluster.apply(Fault.partition("A | B C"));
-        await().atMost(PATIENCE).until(() -> !cluster.node("A").isAlive());
+        await().atMost(TIMEOUT).until(() -> !cluster.node("A").isAlive());
         assertThat(cluster.node("A").exitCode()).isEqualTo(REMOVED);
         awaitMore(history);
         driver.close();
@@ -171,26 +171,26 @@ final class OneJvmIT {
         assertThat(cluster.timeLine(10_000)).contains("The cluster continues without this node");
     }
 
-    /** Each command is sent again with its key until it is answered: an effect too many or too few would move the revisions. */
+    /** Retries each command with its key until it is answered. A duplicate or missing effect would change the revisions. */
     @Tag("long")
     @Test
     @ClusterTest(inOneJvm = true)
-    void links_fail_in_one_direction_flap_and_lose(TestCluster cluster) {
+    void links_fail_in_one_direction_flap_and_lose_packets(TestCluster cluster) {
         cluster.apply(Fault.lose("A", "B", 0.1));
         cluster.apply(Fault.flap("B", "C", 2, Duration.ofSeconds(2)));
         for (var n = 1; n <= 9; n++)
-            assertThat(depositAtLast(cluster, "ABC".charAt(n % 3) + "", "k" + n))
+            assertThat(depositWithRetries(cluster, "ABC".charAt(n % 3) + "", "k" + n))
                     .isEqualTo("" + n);
         cluster.apply(Fault.cut("A", "B"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> cluster.timeLine(10_000).matches("(?s).*\\n\\S+  B    WARN[^\\n]* as UNREACHABLE.*"));
         cluster.apply(Fault.heal());
-        assertThat(depositAtLast(cluster, "C", "k10")).isEqualTo("10");
+        assertThat(depositWithRetries(cluster, "C", "k10")).isEqualTo("10");
     }
 
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true)
-    void what_takes_a_process_is_refused(TestCluster cluster) throws IOException {
+    void faults_that_require_a_process_are_rejected(TestCluster cluster) throws IOException {
         for (var fault : List.of(
                 Fault.freeze("A"),
                 Fault.exhaustHeap("A"),
@@ -211,39 +211,39 @@ final class OneJvmIT {
                 .singleElement()
                 .asString()
                 .contains("Needs.DISK requires nodes that are processes");
-        assertThat(depositAtLast(cluster, "A", "k1")).isEqualTo("1");
+        assertThat(depositWithRetries(cluster, "A", "k1")).isEqualTo("1");
     }
 
     @Test
     void nothing_is_left_behind_and_a_failure_shows_the_time_line() throws IOException {
         var failure = failuresOf(Failing.class).get(0);
         assertThat(failure).hasMessage("on purpose");
-        var told = Throwables.getStackTrace(failure);
-        assertThat(told).containsSubsequence("cluster of A, B, data and logs in ", "ready: A, B", "kill A", "is gone");
+        var timeLine = Throwables.getStackTrace(failure);
+        assertThat(timeLine).containsSubsequence("cluster of A, B, data and logs in ", "ready: A, B", "kill A", "is gone");
         assertThat(Failing.threads)
                 .anyMatch(thread -> thread.startsWith("relay-to-B"))
                 .contains("node-B-main");
         assertThat(Failing.urls).hasSize(4);
         for (var url : Failing.urls) assertRefused(url);
-        requireNoThreadsOf(removeKept(told));
+        requireNoThreadsOf(removeKept(timeLine));
     }
 
     @Test
-    void nodes_that_do_not_start_say_why() throws IOException {
-        var told = Throwables.getStackTrace(failuresOf(Misconfigured.class).get(0));
-        assertThat(told)
+    void a_failed_start_reports_the_reason() throws IOException {
+        var timeLine = Throwables.getStackTrace(failuresOf(Misconfigured.class).get(0));
+        assertThat(timeLine)
                 .contains("the node ended")
                 .containsSubsequence("cluster of A, data and logs in ", "parvi.sharding.shards");
-        requireNoThreadsOf(removeKept(told));
+        requireNoThreadsOf(removeKept(timeLine));
     }
 
-    /** The last ones end a moment after their node. A pool that nobody closed keeps its threads for longer than this waits. */
+    /** The last threads end shortly after their node. A pool that was not closed keeps its threads for longer than this method waits. */
     static void requireNoThreadsOf(Path cluster) {
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(threadsOf(cluster)).isEmpty());
     }
 
-    /** Of the nodes whose data and logs are, or were, in this folder, and of the network between them. */
+    /** Returns the threads of the nodes that use or used this folder, and of the network between them. */
     static List<String> threadsOf(Path cluster) {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> {
@@ -260,14 +260,14 @@ final class OneJvmIT {
 
     private static void awaitMore(History history) {
         var before = history.size();
-        await().atMost(PATIENCE).until(() -> history.size() > before + 200);
+        await().atMost(TIMEOUT).until(() -> history.size() > before + 200);
     }
 
     private static void assertRefused(String url) {
         assertThatThrownBy(() -> TestNode.send("GET", url + "/ready", "")).isInstanceOf(ConnectException.class);
     }
 
-    /** The shard coordinator is at the oldest node. */
+    /** The shard coordinator runs on the oldest node. */
     private static String youngest(TestCluster cluster) throws IOException {
         var members = status(cluster, "A").replaceAll("(?s).*\"members\":", "").replaceAll("(?s)].*", "");
         var last = Pattern.compile("(?s).*\"address\":\"([^\"]+)\"").matcher(members);
@@ -291,8 +291,8 @@ final class OneJvmIT {
                 .size();
     }
 
-    static String depositAtLast(TestCluster cluster, String node, String key) {
-        return await().atMost(PATIENCE)
+    static String depositWithRetries(TestCluster cluster, String node, String key) {
+        return await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> deposit(cluster, node, key), revision -> !revision.isEmpty());
     }
@@ -315,8 +315,8 @@ final class OneJvmIT {
                 .toList();
     }
 
-    private static Path removeKept(String told) throws IOException {
-        var folder = Pattern.compile("logs in (\\S+),").matcher(told);
+    private static Path removeKept(String timeLine) throws IOException {
+        var folder = Pattern.compile("logs in (\\S+),").matcher(timeLine);
         assertThat(folder.find()).isTrue();
         var kept = Path.of(folder.group(1));
         try (var files = Files.walk(kept)) {
@@ -381,7 +381,7 @@ final class OneJvmIT {
                     .flatMap(node -> Stream.of(node.url(), node.managementUrl()))
                     .toList();
             cluster.apply(Fault.kill("A"));
-            assertThat(depositAtLast(cluster, "B", "k1")).isEqualTo("1");
+            assertThat(depositWithRetries(cluster, "B", "k1")).isEqualTo("1");
             threads = threadsOf(folderOf(cluster));
             throw new AssertionError("on purpose");
         }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Nodes in this JVM on real servers of stores, whose drivers have threads of their own. */
+/** Tests nodes in this JVM with real database servers, whose drivers have their own threads. */
 @Order(4)
 final class OneJvmStoresIT {
     @Test
@@ -42,7 +42,7 @@ final class OneJvmStoresIT {
             cluster.apply(Fault.freezeStore());
             cluster.apply(Fault.thawStore());
             cluster.apply(Fault.kill("A"));
-            assertThat(OneJvmIT.depositAtLast(cluster, "B", "k2")).isEqualTo("2");
+            assertThat(OneJvmIT.depositWithRetries(cluster, "B", "k2")).isEqualTo("2");
         }
     }
 
@@ -55,7 +55,7 @@ final class OneJvmStoresIT {
             folder = OneJvmIT.folderOf(cluster);
             assertThat(OneJvmIT.deposit(cluster, "A", "k1")).isEqualTo("1");
             cluster.apply(Fault.kill("A"));
-            assertThat(OneJvmIT.depositAtLast(cluster, "B", "k2")).isEqualTo("2");
+            assertThat(OneJvmIT.depositWithRetries(cluster, "B", "k2")).isEqualTo("2");
         }
     }
 }

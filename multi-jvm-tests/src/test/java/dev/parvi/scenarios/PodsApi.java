@@ -21,18 +21,18 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * The Kubernetes API on loopback, with a certificate of its own: it lists the pods that it was told of to whoever has the token of their
- * service account, as long as that may list any.
+ * A mock of the Kubernetes API on loopback, with its own certificate. It lists the added pods for clients with the
+ * token of their service account, unless the permission was revoked.
  */
 final class PodsApi implements AutoCloseable {
     private static final String NAMESPACE = "orders";
     private static final String TOKEN = "the-token-of-parvi";
 
-    /** What Kubernetes says of a right that is missing. */
+    /** The message of Kubernetes for a missing permission. */
     static final String DENIED = "pods is forbidden: the account cannot list resource pods in the namespace orders";
 
-    /** It tells of every request. */
-    private static final Logger CHATTER = Logger.getLogger(MockWebServer.class.getName());
+    /** The mock server logs every request. */
+    private static final Logger REQUEST_LOG = Logger.getLogger(MockWebServer.class.getName());
 
     private final Path account;
     private final KubernetesMockServer server;
@@ -40,14 +40,14 @@ final class PodsApi implements AutoCloseable {
     private volatile boolean isDenied;
 
     private PodsApi(Path account) {
-        CHATTER.setLevel(Level.WARNING);
+        REQUEST_LOG.setLevel(Level.WARNING);
         this.account = account;
         this.server = new KubernetesMockServer(new Context(), new MockWebServer(), new HashMap<>(), guarded(), true);
         server.init(InetAddress.getLoopbackAddress(), 0);
         this.operator = server.createClient();
     }
 
-    /** @param account the folder for what a pod is given to read of its service account */
+    /** @param account the folder for the service account files that a pod reads */
     static PodsApi start(Path account) throws IOException {
         var api = new PodsApi(Files.createDirectories(account));
         Files.copy(Path.of(api.server.getSelfSignedCertificate().certificatePath()), account.resolve("ca.crt"));
@@ -56,13 +56,13 @@ final class PodsApi implements AutoCloseable {
         return api;
     }
 
-    /** What every container finds in its environment. */
+    /** Returns the environment variables that every container has. */
     Map<String, String> environment() {
         return Map.of(
                 "KUBERNETES_SERVICE_HOST", server.getHostName(), "KUBERNETES_SERVICE_PORT", "" + server.getPort());
     }
 
-    /** Where this machine has the files of the account: no test writes to where pods have them. */
+    /** Returns settings with the paths of the account's files, because tests must not write to the paths that pods use. */
     List<String> settings() {
         var at = "pekko.discovery.kubernetes-api.";
         return List.of(
@@ -71,7 +71,7 @@ final class PodsApi implements AutoCloseable {
                 at + "pod-namespace-path=" + account.resolve("namespace"));
     }
 
-    /** From now on there is a pod with one port, which runs on 127.0.0.1. */
+    /** Adds a pod with one port on 127.0.0.1. */
     void add(String name, String instance, String portName, int port) {
         operator.resource(new PodBuilder()
                         .withNewMetadata()
@@ -96,7 +96,7 @@ final class PodsApi implements AutoCloseable {
                 .create();
     }
 
-    /** From now on the service account may not list pods. */
+    /** Revokes the permission of the service account to list pods. */
     void deny() {
         isDenied = true;
     }
@@ -107,7 +107,7 @@ final class PodsApi implements AutoCloseable {
         server.destroy();
     }
 
-    /** Whoever reads is a node. */
+    /** All read requests come from nodes. */
     private Dispatcher guarded() {
         var pods = new KubernetesCrudDispatcher();
         return new Dispatcher() {

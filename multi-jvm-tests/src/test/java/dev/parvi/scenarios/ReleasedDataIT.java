@@ -33,22 +33,22 @@ class ReleasedDataIT {
 
     @ParameterizedTest
     @MethodSource
-    void data_of_a_release_gives_the_answers_that_it_gave_then(Path archive) throws Exception {
+    void data_of_a_release_gives_the_same_answers(Path archive) throws Exception {
         open(archive);
     }
 
     @Tag("long")
     @ParameterizedTest
     @MethodSource
-    void data_on_cassandra_does_so_too(Path archive) throws Exception {
+    void cassandra_data_of_a_release_gives_the_same_answers(Path archive) throws Exception {
         open(archive);
     }
 
-    static List<Path> data_of_a_release_gives_the_answers_that_it_gave_then() throws IOException {
+    static List<Path> data_of_a_release_gives_the_same_answers() throws IOException {
         return archives(archive -> storeOf(archive) != TestStore.CASSANDRA);
     }
 
-    static List<Path> data_on_cassandra_does_so_too() throws IOException {
+    static List<Path> cassandra_data_of_a_release_gives_the_same_answers() throws IOException {
         return archives(archive -> storeOf(archive) == TestStore.CASSANDRA);
     }
 
@@ -65,7 +65,7 @@ class ReleasedDataIT {
 
     private void open(Path archive) throws Exception {
         var store = storeOf(archive);
-        // Continuous integration has all stores: there a missing one is a failure.
+        // Continuous integration has all stores, so a missing one is a failure there.
         assumeTrue(System.getenv("CI") != null || store.missing().isEmpty(), store.missing());
         unpack(archive);
         switch (store) {
@@ -111,7 +111,7 @@ class ReleasedDataIT {
         assertThat(differences).isEmpty();
     }
 
-    /** Method, path, body or null, and headers. */
+    /** Sends a request that consists of a method, a path, a body or null, and headers. */
     private static HttpResponse<String> ask(TestNode node, JsonNode ask) throws IOException {
         var headers = ask.get(3).properties().stream()
                 .flatMap(header -> Stream.of(header.getKey(), header.getValue().asText()))

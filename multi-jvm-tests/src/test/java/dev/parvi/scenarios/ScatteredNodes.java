@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Nodes that share a store and no folder, as pods do: what else they are told must lead them to each other. */
+/** Nodes that share a store but no folder, as pods do. They must discover each other through their configuration. */
 final class ScatteredNodes implements AutoCloseable {
     private static final Pattern MEMBER = Pattern.compile("\"address\":\"([^\"]+)\"");
 
@@ -32,7 +32,7 @@ final class ScatteredNodes implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** Makes their store. All nodes get this environment and these settings. */
+    /** Creates the store. All nodes get this environment and these settings. */
     static ScatteredNodes in(Path folder, Map<String, String> environment, List<String> settings) {
         var nodes = new ScatteredNodes(folder, environment, settings);
         EventStore.migrate(ConfigFactory.parseString("parvi.persistence.store = \"" + nodes.store() + "\"")
@@ -40,7 +40,7 @@ final class ScatteredNodes implements AutoCloseable {
         return nodes;
     }
 
-    /** Starts one of so many. */
+    /** Starts one node of a cluster of this size. */
     TestNode add(int size, String... more) {
         var name = "node-" + nodes.size();
         var all = new ArrayList<>(
@@ -59,7 +59,7 @@ final class ScatteredNodes implements AutoCloseable {
         return nodes.get(number);
     }
 
-    /** All at once, as when a rack loses its power. */
+    /** Kills all nodes at once, as when a rack loses power. */
     void killAll() {
         nodes.forEach(TestNode::kill);
         nodes.clear();
@@ -69,7 +69,7 @@ final class ScatteredNodes implements AutoCloseable {
         return URI.create(node.managementUrl()).getPort();
     }
 
-    /** All are ready, and each sees the same members, which are as many. */
+    /** Waits until all nodes are ready and each reports all of them as members. */
     void awaitOneCluster() {
         nodes.forEach(TestNode::awaitReady);
         await().atMost(TestNode.START_MAX).untilAsserted(() -> {
@@ -79,12 +79,12 @@ final class ScatteredNodes implements AutoCloseable {
         });
     }
 
-    /** The first has found nobody else, and has ended because of it. */
-    void awaitLonelyEnd() {
-        var lonely = nodes.get(0);
-        await().atMost(TestNode.START_MAX).until(() -> !lonely.isAlive());
-        assertThat(lonely.exitCode()).as(lonely.logged()).isEqualTo(4);
-        assertThat(lonely.logged()).contains("not yet a member of the cluster");
+    /** Waits until the first node exits because it found no other node. */
+    void awaitExitWithoutPeers() {
+        var isolated = nodes.get(0);
+        await().atMost(TestNode.START_MAX).until(() -> !isolated.isAlive());
+        assertThat(isolated.exitCode()).as(isolated.logged()).isEqualTo(4);
+        assertThat(isolated.logged()).contains("not yet a member of the cluster");
     }
 
     @Override
@@ -96,7 +96,7 @@ final class ScatteredNodes implements AutoCloseable {
         return "sqlite:" + folder.resolve("shared.db");
     }
 
-    /** Whether the node is in a cluster, be it alone. */
+    /** Returns whether the node is a member of a cluster, even as the only one. */
     boolean isMember(int number) throws IOException {
         return TestNode.send("GET", get(number).managementUrl() + "/status", "")
                 .body()
@@ -110,7 +110,7 @@ final class ScatteredNodes implements AutoCloseable {
                     .results()
                     .map(found -> found.group(1))
                     .collect(Collectors.toSet());
-        } catch (IOException notNow) {
+        } catch (IOException unavailable) {
             return Set.of();
         }
     }

@@ -15,8 +15,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A name server on loopback that knows one name: an SRV query for it is answered with the ports it was given, on 127.0.0.1, as the headless
- * service of a StatefulSet lists its pods: a target each, and its address beside (RFC 1035, RFC 2782).
+ * A name server on loopback for one name. It answers an SRV query with the registered ports on 127.0.0.1, as the
+ * headless service of a StatefulSet lists its pods: one target each, with its address as an additional record (RFC
+ * 1035, RFC 2782).
  */
 final class SrvServer implements AutoCloseable {
     private static final int HEADER = 12;
@@ -50,17 +51,17 @@ final class SrvServer implements AutoCloseable {
         return socket.getLocalPort();
     }
 
-    /** How many queries there were. */
+    /** Returns the number of queries received. */
     int asked() {
         return asked.get();
     }
 
-    /** From now on it is listed too. */
+    /** Adds the port to later answers. */
     void list(int port) {
         ports.add(port);
     }
 
-    void strike(int port) {
+    void unlist(int port) {
         ports.remove((Integer) port);
     }
 
@@ -84,7 +85,7 @@ final class SrvServer implements AutoCloseable {
         }
     }
 
-    /** The question again, a record for each port, and the addresses of all targets. */
+    /** Builds a response with the question, a record for each port, and the addresses of all targets. */
     private byte[] answer(byte[] query) throws IOException {
         var question = Arrays.copyOfRange(query, HEADER, endOfQuestion(query));
         var isForServices = ByteBuffer.wrap(question, question.length - 4, 2).getShort() == SRV;

@@ -11,9 +11,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.persistence.cassandra.KeyspaceAndTableStatements;
 import org.apache.pekko.persistence.cassandra.PluginSettings;
 
-/**
- * The control: Pekko's own journal and snapshot store for Cassandra with their defaults, but for three replicas instead of one.
- */
+/** The control: Pekko's journal and snapshot store for Cassandra with their defaults, except for three replicas instead of one. */
 final class StockJournal {
     static final String PLUGIN = "pekko.persistence.cassandra";
 
@@ -25,7 +23,7 @@ final class StockJournal {
         this.keyspace = keyspace;
     }
 
-    /** With the plugin's own statements, and in a step of its own: nodes that each make the tables race. */
+    /** Creates the tables with the plugin's statements. This is a separate step, because nodes would race to create them. */
     void createTables() {
         var replicas = ConfigFactory.parseString(PLUGIN
                 + " { journal { replication-factor = 3, keyspace = " + keyspace
@@ -49,12 +47,12 @@ final class StockJournal {
     }
 
     /**
-     * What makes a node use it. Such a node must not forget an outcome that a client may ask for: it would look for it in Parvi's store,
-     * where this journal's events are not.
+     * Returns the settings of a node with this journal. The node must keep all outcomes that clients may request in
+     * memory: it would look them up in Parvi's store, which does not have this journal's events.
      */
     List<String> settings() {
         return List.of(
-                "parvi.journal.class=" + BehindTheBack.class.getName(),
+                "parvi.journal.class=" + ForwardingJournal.class.getName(),
                 "pekko.persistence.snapshot-store.plugin=" + PLUGIN + ".snapshot",
                 PLUGIN + ".journal.keyspace=" + keyspace,
                 PLUGIN + ".snapshot.keyspace=" + keyspace + "_snapshot",

@@ -24,15 +24,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code kill A B C; restart A B C}, and everybody comes back at once: every entity is asked for before any of them is in memory.
- * {@code -Dparvi.scenario.storm=100000} for a hundred thousand.
+ * {@code kill A B C; restart A B C}, and all clients return at once: every entity is requested before any is in memory.
+ * Use {@code -Dparvi.scenario.storm=100000} for a hundred thousand entities.
  */
 class StormScenario {
     private static final int ENTITIES = Integer.getInteger("parvi.scenario.storm", 2_000);
-    /** More than are under way at a time. */
+    /** More entities than concurrent requests. */
     private static final int FEW = 600;
-    /** Requests under way at a time: more than a node has places for. */
-    private static final int UNDER_WAY = 512;
+    /** The number of concurrent requests, which exceeds the limit of a node. */
+    private static final int IN_FLIGHT = 512;
 
     private static final String ANSWER = "{\"balance\":\"1\"}";
     private static final Duration ALL_MAX = Duration.ofMinutes(15);
@@ -44,14 +44,14 @@ class StormScenario {
 
     @Test
     @ClusterTest(inOneJvm = true)
-    void some_entities_are_asked_for_at_once_after_a_restart(TestCluster cluster) throws InterruptedException {
+    void some_entities_are_requested_at_once_after_a_restart(TestCluster cluster) throws InterruptedException {
         killAndAsk(cluster, FEW);
     }
 
     @Tag("long")
     @Test
     @ClusterTest(nodes = 3)
-    void all_entities_are_asked_for_at_once_after_a_restart(TestCluster cluster) throws InterruptedException {
+    void all_entities_are_requested_at_once_after_a_restart(TestCluster cluster) throws InterruptedException {
         killAndAsk(cluster, ENTITIES);
     }
 
@@ -72,9 +72,9 @@ class StormScenario {
         assertThat(cluster.nodes()).allMatch(node -> node.isAlive());
     }
 
-    /** Each gets its first deposit, or the answer of it once more: it has the same key. */
+    /** Sends the first deposit to each entity. A later call uses the same keys and gets the stored answers. */
     private void all(TestCluster cluster, int entities) throws InterruptedException {
-        var places = new Semaphore(UNDER_WAY);
+        var places = new Semaphore(IN_FLIGHT);
         var left = new CountDownLatch(entities);
         for (var n = 0; n < entities; n++) {
             places.acquire();
@@ -109,7 +109,7 @@ class StormScenario {
         deposit.whenDone.run();
     }
 
-    /** One command, until it is answered. */
+    /** Retries one command until it is answered. */
     private record Deposit(TestCluster cluster, int number, long begunNanos, Runnable whenDone) {
         HttpRequest request() {
             return HttpRequest.newBuilder(URI.create(cluster.url() + "/account/storm-" + number + "/deposit"))

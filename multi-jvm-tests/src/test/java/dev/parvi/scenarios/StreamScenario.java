@@ -15,14 +15,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code {A, B, C}} under load, watched: who follows an entity sees each of its events once and in order, whoever dies. */
+/** {@code {A, B, C}} under load: a subscriber receives each event of its entity once and in order, whichever node fails. */
 class StreamScenario {
     private static final int KILLS = Integer.getInteger("parvi.scenario.kills", 1);
     private static final int ENTITIES = 20;
     private static final int ENOUGH = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int CLIENTS = 4;
-    /** Who comes after each kill, when the entity's owner may be dead, and begins with a snapshot. */
+    /** Subscribers that join after each kill, when the entity's owner may be down, and begin with a snapshot. */
     private static final int LATE = 10;
 
     private final History history = new History();
@@ -62,7 +62,7 @@ class StreamScenario {
         for (var n = 0; n < ENTITIES; n++) {
             var head = heads.getOrDefault("e" + n, 0L);
             var watcher = watchers.get(n);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(watcher.seen())
                             .as(watcher.toString())
                             .hasSizeGreaterThanOrEqualTo(head.intValue()));
@@ -79,7 +79,7 @@ class StreamScenario {
                 history.size(),
                 watchers.stream().mapToInt(watcher -> watcher.seen().size()).sum());
         System.out.printf(
-                "%d snapshots, %d streams opened for them: %d events seen behind them%n",
+                "%d snapshots, %d streams opened for them: %d events seen after them%n",
                 late.size(),
                 late.stream().mapToInt(Watcher::connections).sum(),
                 late.stream().mapToInt(watcher -> watcher.seen().size() - 1).sum());
@@ -96,12 +96,12 @@ class StreamScenario {
 
     private void awaitMore() {
         var before = history.size();
-        await().atMost(PATIENCE).until(() -> history.size() > before + ENOUGH);
+        await().atMost(TIMEOUT).until(() -> history.size() > before + ENOUGH);
     }
 
-    /** One snapshot, which holds every event up to its revision, since each deposits one; and each event behind it. */
+    /** Requires one snapshot and every later event. Each event deposits one, so the balance shows that the snapshot is complete. */
     private static void requireWhole(Watcher watcher, long head) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(watcher.seen())
                         .as(watcher.toString())
                         .isNotEmpty()

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a collector is told by two nodes: of requests, and of themselves. */
+/** Tests the traces and metrics that two nodes export to a collector. */
 @Timeout(900)
 final class TracesIT {
     private static final String SPAN = "00f067aa0ba902b7";
@@ -42,7 +42,7 @@ final class TracesIT {
     @TempDir
     static Path data;
 
-    private static final List<ResourceSpans> told = new CopyOnWriteArrayList<>();
+    private static final List<ResourceSpans> exported = new CopyOnWriteArrayList<>();
     private static final List<ResourceMetrics> measured = new CopyOnWriteArrayList<>();
     private static HttpServer collector;
     private static TestNode asked;
@@ -84,30 +84,30 @@ final class TracesIT {
     }
 
     @Test
-    void a_trace_goes_from_the_client_through_the_edge_to_the_entity_on_another_node() throws IOException {
+    void a_trace_goes_from_the_client_through_the_http_server_to_the_entity_on_another_node() throws IOException {
         for (var n = 0; n < ENTITIES; n++) deposit("e" + n, parent(n, "01"));
 
         for (var n = 0; n < ENTITIES; n++) awaitWhole(trace(n));
         var crossed = 0;
         for (var n = 0; n < ENTITIES; n++) {
             var ofTrace = ofTrace(trace(n));
-            var edge = only(ofTrace, "account Deposit");
-            assertThat(edge.node()).isEqualTo("asked");
-            assertThat(edge.parent()).isEqualTo(SPAN);
-            assertThat(edge.span().getKind()).isEqualTo(Span.SpanKind.SPAN_KIND_SERVER);
-            assertThat(edge.attribute("parvi.entity")).isEqualTo("account/e" + n);
-            assertThat(edge.attribute("parvi.outcome")).isEqualTo("ok");
+            var serverSpan = only(ofTrace, "account Deposit");
+            assertThat(serverSpan.node()).isEqualTo("asked");
+            assertThat(serverSpan.parent()).isEqualTo(SPAN);
+            assertThat(serverSpan.span().getKind()).isEqualTo(Span.SpanKind.SPAN_KIND_SERVER);
+            assertThat(serverSpan.attribute("parvi.entity")).isEqualTo("account/e" + n);
+            assertThat(serverSpan.attribute("parvi.outcome")).isEqualTo("ok");
             var entity = only(ofTrace, "entity");
-            assertThat(entity.parent()).isEqualTo(edge.id());
+            assertThat(entity.parent()).isEqualTo(serverSpan.id());
             assertThat(only(ofTrace, "decide").parent()).isEqualTo(entity.id());
-            assertThat(history("e" + n)).contains("\"traceparent\":\"00-" + trace(n) + "-" + edge.id() + "-01\"");
+            assertThat(history("e" + n)).contains("\"traceparent\":\"00-" + trace(n) + "-" + serverSpan.id() + "-01\"");
             var append = only(ofTrace, "append");
             assertThat(append.parent()).isEqualTo(entity.id());
             assertThat(append.span().getEndTimeUnixNano())
                     .isEqualTo(entity.span().getEndTimeUnixNano());
             assertThat(entity.span().getStartTimeUnixNano())
                     .isLessThan(append.span().getStartTimeUnixNano());
-            if (!entity.node().equals(edge.node())) crossed++;
+            if (!entity.node().equals(serverSpan.node())) crossed++;
         }
         assertThat(crossed).as("entities on the other node").isBetween(1, ENTITIES - 1);
     }
@@ -131,13 +131,13 @@ final class TracesIT {
 
         await().atMost(Duration.ofSeconds(180))
                 .until(() -> measured.stream()
-                                .anyMatch(of -> node(of.getResource()).equals("asked") && tells(of, "parvi.requests"))
+                                .anyMatch(of -> node(of.getResource()).equals("asked") && hasMetric(of, "parvi.requests"))
                         && measured.stream()
                                 .anyMatch(
-                                        of -> node(of.getResource()).equals("other") && tells(of, "parvi.node.ready")));
+                                        of -> node(of.getResource()).equals("other") && hasMetric(of, "parvi.node.ready")));
     }
 
-    private static boolean tells(ResourceMetrics of, String name) {
+    private static boolean hasMetric(ResourceMetrics of, String name) {
         return of.getScopeMetricsList().stream()
                 .flatMap(scope -> scope.getMetricsList().stream())
                 .anyMatch(metric -> metric.getName().equals(name));
@@ -151,11 +151,11 @@ final class TracesIT {
         }
     }
 
-    /** Nodes tell their spans in batches of their own, so the parts of a trace arrive at different times. */
+    /** Each node exports its spans in batches, so the parts of a trace arrive at different times. */
     private static void awaitWhole(String trace) {
         await().atMost(Duration.ofSeconds(180))
                 .until(() -> ofTrace(trace).stream()
-                        .map(Told::name)
+                        .map(ExportedSpan::name)
                         .collect(Collectors.toSet())
                         .containsAll(PARTS));
     }
@@ -182,30 +182,30 @@ final class TracesIT {
     private static void collect(HttpExchange exchange) throws IOException {
         try (exchange) {
             var request = ExportTraceServiceRequest.parseFrom(exchange.getRequestBody());
-            told.addAll(request.getResourceSpansList());
+            exported.addAll(request.getResourceSpansList());
             exchange.sendResponseHeaders(200, -1);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
     }
 
-    private static List<Told> ofTrace(String trace) {
+    private static List<ExportedSpan> ofTrace(String trace) {
         return there().filter(found -> hex(found.span().getTraceId()).equals(trace))
                 .toList();
     }
 
-    private static Told only(List<Told> all, String name) {
+    private static ExportedSpan only(List<ExportedSpan> all, String name) {
         var named = all.stream().filter(found -> found.name().equals(name)).toList();
         assertThat(named).as(name).hasSize(1);
         return named.get(0);
     }
 
-    private static Stream<Told> there() {
-        return told.stream()
+    private static Stream<ExportedSpan> there() {
+        return exported.stream()
                 .flatMap(of -> of.getScopeSpansList().stream()
                         .flatMap(scope -> scope.getSpansList().stream())
-                        .map(span -> new Told(node(of.getResource()), span)))
-                // A node sends again what was not confirmed in time.
+                        .map(span -> new ExportedSpan(node(of.getResource()), span)))
+                // A node resends spans that were not confirmed in time.
                 .distinct();
     }
 
@@ -222,7 +222,7 @@ final class TracesIT {
         return HexFormat.of().formatHex(bytes.toByteArray());
     }
 
-    private record Told(String node, Span span) {
+    private record ExportedSpan(String node, Span span) {
         String name() {
             return span.getName();
         }

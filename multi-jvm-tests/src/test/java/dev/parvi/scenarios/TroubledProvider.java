@@ -62,6 +62,6 @@ public final class TroubledProvider implements EventStore.Provider {
 
     @Override
     public String migrate(PersistenceSettings settings, Config config) {
-        return "what is troubled has no tables of its own";
+        return "the faulty store has no tables of its own";
     }
 }

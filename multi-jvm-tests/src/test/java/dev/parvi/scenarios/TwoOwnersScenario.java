@@ -40,15 +40,15 @@ class TwoOwnersScenario {
         for (var owner : owners) assertThat(revision(owner)).isEqualTo(ROUNDS);
     }
 
-    /** The negative control: where no common store fences, the same rounds must see every revision acknowledged twice. */
+    /** The negative control: without fencing by a shared store, every revision must be acknowledged twice. */
     @Test
-    void without_a_fence_both_acknowledge() throws IOException {
+    void without_fencing_both_acknowledge() throws IOException {
         for (var name : List.of("a", "b")) owners.add(TestNode.start(folder.resolve(name), "--store", "memory:"));
 
         assertThat(acknowledgedTwice()).hasSize(ROUNDS);
     }
 
-    /** In each round both owners are told to go from revision n to n + 1, at the same time; the revisions that both granted. */
+    /** Returns the revisions that both owners acknowledged. In each round, both get a command at once to go from revision n to n + 1. */
     private List<Integer> acknowledgedTwice() {
         owners.forEach(TestNode::awaitReady);
         var twice = new ArrayList<Integer>();
@@ -59,7 +59,7 @@ class TwoOwnersScenario {
                     .toList();
             var granted =
                     answers.stream().filter(answer -> answer.join() == 200).count();
-            assertThat(granted).as("somebody must serve round " + round).isPositive();
+            assertThat(granted).as("an owner must serve round " + round).isPositive();
             if (granted > 1) twice.add(round);
             for (var answer : answers) assertThat(answer.join()).isIn(200, 412);
         }

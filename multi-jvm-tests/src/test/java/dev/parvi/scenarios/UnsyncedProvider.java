@@ -8,8 +8,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The control: the embedded store as somebody would make it faster who does not know what a sync is for. {@code unsynced:<url>} opens the
- * real one, and tells SQLite not to sync what it commits.
+ * The control: the embedded store without durability. {@code unsynced:<url>} opens the real store and configures SQLite
+ * not to sync its commits.
  */
 public final class UnsyncedProvider implements EventStore.Provider {
     private static final String KEY = "parvi.persistence.store";

@@ -10,11 +10,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A bounded load on viewers of the playback sample: titles are watched, each under a key of its own, while viewers are deleted, and
- * what was acknowledged is now and then sent again. Whatever gets no answer is sent again with its key until its outcome is known.
+ * A bounded load on viewers of the playback sample. Clients watch titles, each with its own key, delete viewers, and
+ * sometimes repeat an acknowledged command. An unanswered request is retried with its key until its outcome is known.
  */
 final class Viewers implements AutoCloseable {
-    /** In some scenarios nobody serves until a node has started again. */
+    /** In some scenarios, the cluster is unavailable until a node has restarted. */
     private static final Duration DECIDE_MAX = TestNode.START_MAX.plusSeconds(60);
 
     private static final int COMMANDS_MAX = 20_000;
@@ -24,19 +24,19 @@ final class Viewers implements AutoCloseable {
 
     private final List<? extends TestNode> nodes;
     private final int viewers;
-    private final Deletions told;
+    private final Deletions deletions;
     private final AtomicBoolean isRunning = new AtomicBoolean(true);
     private final List<Thread> threads = new ArrayList<>();
 
-    private Viewers(List<? extends TestNode> nodes, int viewers, Deletions told) {
+    private Viewers(List<? extends TestNode> nodes, int viewers, Deletions deletions) {
         this.nodes = nodes;
         this.viewers = viewers;
-        this.told = told;
+        this.deletions = deletions;
     }
 
     /** Half of the viewers may be deleted. */
-    static Viewers start(List<? extends TestNode> nodes, int clients, int viewers, Deletions told) {
-        var load = new Viewers(nodes, viewers, told);
+    static Viewers start(List<? extends TestNode> nodes, int clients, int viewers, Deletions deletions) {
+        var load = new Viewers(nodes, viewers, deletions);
         for (var client = 0; client < clients; client++) load.run("watcher-" + client, load::watch);
         load.run("deleter-0", load::delete);
         load.run("deleter-1", load::delete);
@@ -50,7 +50,7 @@ final class Viewers implements AutoCloseable {
         thread.start();
     }
 
-    /** Stops the load and waits until everything that was sent is decided. */
+    /** Stops the load and waits until the outcome of every request is known. */
     @Override
     public void close() {
         isRunning.set(false);
@@ -67,7 +67,7 @@ final class Viewers implements AutoCloseable {
             var viewer = "v" + random.nextInt(viewers);
             var key = Thread.currentThread().getName() + "-" + n;
             watch(viewer, key);
-            if (random.nextInt(4) == 0) told.acknowledgedAmong(viewer).ifPresent(earlier -> watch(viewer, earlier));
+            if (random.nextInt(4) == 0) deletions.acknowledgedAmong(viewer).ifPresent(earlier -> watch(viewer, earlier));
             pause(Duration.ofMillis(10));
         }
     }
@@ -85,9 +85,9 @@ final class Viewers implements AutoCloseable {
                         "8"),
                 OK,
                 GONE);
-        if (answer == null) told.undecided("watch " + viewer + " " + key);
-        else if (answer.statusCode() == OK) told.watched(viewer, key, Driver.revision(answer), began);
-        else told.gone(viewer);
+        if (answer == null) deletions.undecided("watch " + viewer + " " + key);
+        else if (answer.statusCode() == OK) deletions.watched(viewer, key, Driver.revision(answer), began);
+        else deletions.gone(viewer);
     }
 
     private void delete() {
@@ -96,8 +96,8 @@ final class Viewers implements AutoCloseable {
             var viewer = "v" + 2 * ThreadLocalRandom.current().nextInt(viewers / 2);
             var key = Thread.currentThread().getName() + "-" + System.nanoTime();
             var answer = decide(node -> deletion(node, viewer, key), DELETED, GONE, 404);
-            if (answer == null) told.undecided("delete " + viewer + " " + key);
-            else if (answer.statusCode() == DELETED) told.deleted(viewer, key, Driver.revision(answer));
+            if (answer == null) deletions.undecided("delete " + viewer + " " + key);
+            else if (answer.statusCode() == DELETED) deletions.deleted(viewer, key, Driver.revision(answer));
         }
     }
 
@@ -106,7 +106,7 @@ final class Viewers implements AutoCloseable {
                 "DELETE", node.url() + "/playback/" + viewer, "", "Idempotency-Key", key, "Request-Timeout", "8");
     }
 
-    /** Null if nobody gave one of these answers in time. */
+    /** Returns null if no node gave one of these answers in time. */
     private HttpResponse<String> decide(Call call, int... decisive) {
         var until = System.nanoTime() + DECIDE_MAX.toNanos();
         while (System.nanoTime() < until) {
@@ -115,7 +115,7 @@ final class Viewers implements AutoCloseable {
                 var answer = call.send(node);
                 for (var status : decisive) if (answer.statusCode() == status) return answer;
             } catch (IOException noAnswer) {
-                // Through another node, then.
+                // Retry through another node.
             }
             pause(Duration.ofMillis(20));
         }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Follows one entity as a browser would: when its stream breaks it goes to another node, and says what it has seen last. */
+/** Subscribes to one entity as a browser does: when the stream breaks, it reconnects to another node with the last revision received. */
 final class Watcher implements AutoCloseable {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
@@ -38,7 +38,7 @@ final class Watcher implements AutoCloseable {
         return start(new Watcher(nodes, entity, ""));
     }
 
-    /** Begins with what the entity is now. */
+    /** Starts with the current state of the entity. */
     static Watcher startWithSnapshot(List<TestNode> nodes, String entity) {
         return start(new Watcher(nodes, entity, "?snapshot=true"));
     }
@@ -48,12 +48,12 @@ final class Watcher implements AutoCloseable {
         return watcher;
     }
 
-    /** What the snapshots said. */
+    /** Returns the contents of the snapshots. */
     List<String> snapshots() {
         return new ArrayList<>(snapshots);
     }
 
-    /** The revisions, in the order in which they came; that of a snapshot too. */
+    /** Returns the revisions of events and snapshots in the order of their arrival. */
     List<Long> seen() {
         return new ArrayList<>(seen);
     }
@@ -62,7 +62,7 @@ final class Watcher implements AutoCloseable {
         return connections;
     }
 
-    /** Where it is, for a person. */
+    /** Describes the progress, for failure messages. */
     @Override
     public String toString() {
         return path + " after " + connections + " connections, now " + doing;
@@ -75,7 +75,7 @@ final class Watcher implements AutoCloseable {
                 if (node.isAlive()) follow(node);
                 Thread.sleep(50);
             } catch (IOException | UncheckedIOException broken) {
-                // As browsers do: again, elsewhere.
+                // Reconnect to another node, as a browser does.
                 doing = "waiting after " + broken;
             } catch (InterruptedException over) {
                 return;
@@ -89,7 +89,7 @@ final class Watcher implements AutoCloseable {
         doing = "connecting to " + node.url();
         var answer = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofLines());
         connections++;
-        doing = "reading from " + node.url() + ", which said " + answer.statusCode();
+        doing = "reading from " + node.url() + ", which returned " + answer.statusCode();
         try (var lines = answer.body()) {
             if (answer.statusCode() != 200) return;
             lines.forEach(this::read);

@@ -5,24 +5,24 @@ import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 
-/** The lock of the SQLite file that all nodes share: whoever is frozen inside a transaction keeps it. */
+/** The lock of the SQLite file that all nodes share. A node that is frozen inside a transaction keeps it. */
 final class WriteLock {
     private static final int TRIES_MAX = 500;
     private static final int SQLITE_BUSY = 5;
 
     private WriteLock() {}
 
-    /** Freezes a node that writes, and thaws it again, until it stands still inside a transaction, or until it does so outside. */
+    /** Freezes and thaws a writing node until it is frozen inside or outside a transaction, as requested. */
     static void freeze(boolean isInside, Path file, Runnable freeze, Runnable thaw) {
         for (var tries = 0; tries < TRIES_MAX; tries++) {
             freeze.run();
             if (isHeld(file) == isInside) return;
             thaw.run();
         }
-        throw new IllegalStateException("the node was never frozen as wanted");
+        throw new IllegalStateException("the node was never frozen at the requested point");
     }
 
-    /** Whether nobody else can write, for longer than a transaction of a living node takes. */
+    /** Returns whether writes are blocked for longer than a transaction of a running node takes. */
     private static boolean isHeld(Path file) {
         if (!Files.exists(file)) return false;
         try (var connection = DriverManager.getConnection("jdbc:sqlite:" + file);

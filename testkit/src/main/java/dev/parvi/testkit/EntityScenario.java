@@ -157,7 +157,7 @@ public final class EntityScenario<S extends Message, E extends Message> {
 
     /** Checks that the entity is deleted. It rejects all further commands with {@link Rejection.Code#DELETED}. */
     public EntityScenario<S, E> thenDeleted() {
-        return require(history.isDeleted(), "life", () -> "deleted", () -> Text.of(outcome()));
+        return require(history.isDeleted(), "deletion status", () -> "deleted", () -> Text.of(outcome()));
     }
 
     /** Checks the number of events. A deletion counts as one. */

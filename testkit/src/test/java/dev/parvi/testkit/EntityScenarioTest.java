@@ -57,7 +57,7 @@ final class EntityScenarioTest {
                 .hasMessage("counter cannot be deleted: set deletable: true in the option (parvi.v1.entity)");
         assertThatThrownBy(counter.when("Add", add(1))::thenDeleted)
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("unexpected life");
+                .hasMessageContaining("unexpected deletion status");
     }
 
     @Test
@@ -99,7 +99,7 @@ final class EntityScenarioTest {
     }
 
     @Nested
-    final class What_does_not_hold {
+    final class A_failed_check {
         @Test
         void shows_both_sides() {
             assertFailure(() -> counter.when("Add", add(4)).thenEvents(added(5)), """
@@ -161,7 +161,7 @@ final class EntityScenarioTest {
     }
 
     @Nested
-    final class Code_that_is_no_pure_function {
+    final class Impure_code {
         private long calls;
 
         @Test

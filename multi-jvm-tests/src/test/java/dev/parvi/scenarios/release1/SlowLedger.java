@@ -4,7 +4,7 @@ import dev.parvi.entity.CommandContext;
 import dev.parvi.entity.Effect;
 import java.util.concurrent.TimeUnit;
 
-/** The ledger of an author who waits for something in a command. */
+/** A ledger whose command handler blocks. */
 public final class SlowLedger extends Ledger {
     private static final long WAIT_MILLIS = 300;
 

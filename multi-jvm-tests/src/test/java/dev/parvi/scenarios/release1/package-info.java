@@ -1,4 +1,4 @@
-/** The first release of an application, in a cluster beside the other one. */
+/** The first release of an application, which runs in one cluster with the second. */
 @NullMarked
 package dev.parvi.scenarios.release1;
 

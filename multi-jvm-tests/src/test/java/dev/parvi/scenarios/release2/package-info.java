@@ -1,4 +1,4 @@
-/** The second release of an application, in a cluster beside the other one. */
+/** The second release of an application, which runs in one cluster with the first. */
 @NullMarked
 package dev.parvi.scenarios.release2;
 

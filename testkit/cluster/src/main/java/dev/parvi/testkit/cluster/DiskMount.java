@@ -71,7 +71,7 @@ final class DiskMount implements AutoCloseable {
             return "root, with FUSE and loop devices";
         var missing = SystemCommand.missing("nbdfuse", "fusermount3", "mkfs.ext4", "fallocate");
         if (missing.isEmpty()) return "";
-        return String.join(", ", missing) + ", of Debian's libnbd-bin, fuse3, e2fsprogs and util-linux";
+        return String.join(", ", missing) + ", from Debian's libnbd-bin, fuse3, e2fsprogs and util-linux";
     }
 
     /** Returns the mount point. */

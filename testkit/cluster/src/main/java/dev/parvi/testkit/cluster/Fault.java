@@ -376,7 +376,7 @@ public final class Fault {
         return new Fault(notation, needs, action, other);
     }
 
-    void happenTo(TestCluster cluster) {
+    void applyTo(TestCluster cluster) {
         action.accept(cluster);
     }
 

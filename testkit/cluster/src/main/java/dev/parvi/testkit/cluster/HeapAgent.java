@@ -15,7 +15,7 @@ import java.util.jar.Manifest;
 /** Fills the heap of another JVM through the attach API. Every node has the agent class on its class path, so the agent's jar is empty. */
 final class HeapAgent {
     private static final int CHUNK_BYTES = 1 << 20;
-    private static final int CRUMB_BYTES = 16;
+    private static final int SMALL_CHUNK_BYTES = 16;
 
     private HeapAgent() {}
 
@@ -49,7 +49,7 @@ final class HeapAgent {
 
         private static void takeAll() {
             var taken = new ArrayList<byte[]>();
-            for (var size = CHUNK_BYTES; size >= CRUMB_BYTES; ) {
+            for (var size = CHUNK_BYTES; size >= SMALL_CHUNK_BYTES; ) {
                 try {
                     taken.add(new byte[size]);
                 } catch (OutOfMemoryError full) {

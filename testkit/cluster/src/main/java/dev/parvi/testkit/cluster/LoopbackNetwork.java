@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
 final class LoopbackNetwork implements NodeNetwork {
     private static final Pattern CHAIN = Pattern.compile("-N (PARVI-(\\d+)-\\d+)");
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
-    private static final int CORNERS = 250;
+    private static final int SUBNETS = 250;
 
-    private final String corner;
+    private final String subnet;
     private final String chain;
     private boolean hasChain;
     private @Nullable PacketQueue queue;
 
-    private LoopbackNetwork(String corner, String chain) {
-        this.corner = corner;
+    private LoopbackNetwork(String subnet, String chain) {
+        this.subnet = subnet;
         this.chain = chain;
     }
 
@@ -42,8 +42,8 @@ final class LoopbackNetwork implements NodeNetwork {
     static LoopbackNetwork create() {
         var pid = ProcessHandle.current().pid();
         var number = CLUSTERS.incrementAndGet();
-        var corner = "127." + (1 + pid % CORNERS) + '.' + (1 + (pid / CORNERS + number) % CORNERS) + '.';
-        return new LoopbackNetwork(isLinux() ? corner : "", "PARVI-" + pid + '-' + number);
+        var subnet = "127." + (1 + pid % SUBNETS) + '.' + (1 + (pid / SUBNETS + number) % SUBNETS) + '.';
+        return new LoopbackNetwork(isLinux() ? subnet : "", "PARVI-" + pid + '-' + number);
     }
 
     private static boolean isLinux() {
@@ -75,7 +75,7 @@ final class LoopbackNetwork implements NodeNetwork {
 
     /** Returns the address of a node. Systems other than Linux have only one loopback address. */
     String hostOf(String node) {
-        return corner.isEmpty() ? "127.0.0.1" : corner + (1 + node.charAt(0) - 'A');
+        return subnet.isEmpty() ? "127.0.0.1" : subnet + (1 + node.charAt(0) - 'A');
     }
 
     @Override
@@ -146,7 +146,7 @@ final class LoopbackNetwork implements NodeNetwork {
         return List.of("-s", hostOf(link.from()), "-d", hostOf(link.to()));
     }
 
-    /** Returns the source and destination address as they stand next to each other in a packet. */
+    /** Returns the source and destination address as they are laid out in a packet. */
     private long route(Link link) {
         try {
             var addresses = ByteBuffer.allocate(Long.BYTES);
@@ -198,7 +198,7 @@ final class LoopbackNetwork implements NodeNetwork {
         SystemCommand.run(iptables(arguments));
     }
 
-    /** Returns whether the command succeeded. Removing a rule that does not exist is no error. */
+    /** Returns whether the command succeeded. Removing a rule that does not exist is not an error. */
     private static boolean tried(String... arguments) {
         return SystemCommand.succeeds(iptables(arguments));
     }

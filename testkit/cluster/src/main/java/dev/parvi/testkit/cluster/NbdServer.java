@@ -84,14 +84,14 @@ final class NbdServer implements AutoCloseable {
                 var out = new DataOutputStream(
                         new BufferedOutputStream(Channels.newOutputStream(client), BUFFER_BYTES))) {
             accepted = client;
-            if (!isClosed && shakeHands(in, out)) while (answer(in, out)) out.flush();
+            if (!isClosed && handshake(in, out)) while (answer(in, out)) out.flush();
         } catch (IOException gone) {
             // The client disconnected, or this server was closed.
         }
     }
 
     /** Performs the handshake. Returns false if the client aborts it. */
-    private boolean shakeHands(DataInputStream in, DataOutputStream out) throws IOException {
+    private boolean handshake(DataInputStream in, DataOutputStream out) throws IOException {
         out.writeLong(GREETING);
         out.writeLong(OPTION);
         out.writeShort(1 | 2);

@@ -41,7 +41,7 @@ final class NodeClocks implements AutoCloseable {
 
     /** Returns what this machine lacks for this, or an empty string. */
     static String missing() {
-        return library().isPresent() ? "" : "libfaketime, of Debian's faketime";
+        return library().isPresent() ? "" : "libfaketime, from Debian's faketime";
     }
 
     /** Returns the environment variables that the node needs when it starts. */

@@ -23,7 +23,7 @@ final class PacketQueue implements AutoCloseable {
 
     private static final int NUMBERS = 1 << 16;
     private static final int ATTEMPTS = 100;
-    private static final int LOOK_MILLIS = 20;
+    private static final int POLL_MILLIS = 20;
     private static final long OVERTAKEN_MIN = Duration.ofMillis(10).toNanos();
     private static final long OVERTAKEN_MAX = Duration.ofMillis(100).toNanos();
     private static final int SOURCE_AND_DESTINATION = 12;
@@ -144,9 +144,9 @@ final class PacketQueue implements AutoCloseable {
 
     private synchronized int millisToWait() {
         var next = held.peek();
-        if (next == null) return LOOK_MILLIS;
+        if (next == null) return POLL_MILLIS;
         var nanos = next.at - System.nanoTime();
-        return (int) Math.max(0, Math.min(LOOK_MILLIS, (nanos + 999_999) / 1_000_000));
+        return (int) Math.max(0, Math.min(POLL_MILLIS, (nanos + 999_999) / 1_000_000));
     }
 
     private void take(QueueSocket.Packet packet) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueSocket implements AutoCloseable {
     private static final Path COUNTERS = Path.of("/proc/net/netfilter/nfnetlink_queue");
     private static final int COUNTED_FULL = 5;
-    private static final int COUNTED_UNHEARD = 6;
+    private static final int COUNTED_UNDELIVERED = 6;
 
     private static final int SUBSYSTEM = 3 << 8;
     private static final int PACKET = SUBSYSTEM;
@@ -109,7 +109,7 @@ final class QueueSocket implements AutoCloseable {
             return lines.map(line -> line.strip().split("\\s+"))
                     .filter(counters -> Integer.parseInt(counters[0]) == number)
                     .mapToLong(counters ->
-                            Long.parseLong(counters[COUNTED_FULL]) + Long.parseLong(counters[COUNTED_UNHEARD]))
+                            Long.parseLong(counters[COUNTED_FULL]) + Long.parseLong(counters[COUNTED_UNDELIVERED]))
                     .sum();
         } catch (IOException unreadable) {
             throw new UncheckedIOException("the counters of queue " + number + " cannot be read", unreadable);

@@ -205,7 +205,7 @@ public final class TestCluster implements AutoCloseable {
         if (!missing.isEmpty())
             throw new TestAbortedException("skipped, not passed: \"" + fault + "\" needs " + missing);
         note(fault.toString());
-        fault.happenTo(this);
+        fault.applyTo(this);
     }
 
     /** Adds a line to the time line. */

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class VirtualDisk implements AutoCloseable {
     private static final int BLOCK = 4_096;
-    private static final long LOOK_NANOS = 1_000_000;
+    private static final long POLL_NANOS = 1_000_000;
 
     private final FileChannel file;
     private final long sizeBytes;
@@ -144,7 +144,7 @@ final class VirtualDisk implements AutoCloseable {
     }
 
     private void checkPower() throws IOException {
-        while (isHeld && !isOff) LockSupport.parkNanos(LOOK_NANOS);
+        while (isHeld && !isOff) LockSupport.parkNanos(POLL_NANOS);
         if (isOff) throw new IOException("the disk has no power");
     }
 }

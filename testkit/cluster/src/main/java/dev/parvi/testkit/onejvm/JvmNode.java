@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class JvmNode implements TestNode {
     private static final Logger LOG = LoggerFactory.getLogger(JvmNode.class);
     private static final Duration END_MAX = Duration.ofSeconds(90);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final int KILLED = 128 + 9;
 
     private final Launch launch;
@@ -157,7 +157,7 @@ final class JvmNode implements TestNode {
         var deadline = System.nanoTime() + END_MAX.toNanos();
         if (!isAlive()) return;
         try {
-            while (!over.await(LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS)) {
+            while (!over.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
                 if (System.nanoTime() > deadline)
                     throw new IllegalStateException("node " + launch.name() + " does not end:\n" + logged());
                 end();

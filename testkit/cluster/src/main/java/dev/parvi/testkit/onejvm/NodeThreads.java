@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 /** The threads of one node. A thread belongs to the group of the thread that started it. */
 final class NodeThreads extends ThreadGroup implements AutoCloseable {
     private static final Duration END_MAX = Duration.ofSeconds(5);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final String node;
     private final NodeLog log;
@@ -83,7 +83,7 @@ final class NodeThreads extends ThreadGroup implements AutoCloseable {
                 return;
             }
             try {
-                Thread.sleep(LOOK_AGAIN.toMillis());
+                Thread.sleep(POLL_INTERVAL.toMillis());
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 return;

@@ -18,44 +18,44 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a process with full CPU load in a control group. */
 final class CpuQuotaIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern THROTTLED = Pattern.compile("nr_throttled (\\d+)");
     private static final String MINE = "parvi-" + ProcessHandle.current().pid() + '-';
 
     private final CpuQuota quota = CpuQuota.create();
-    private Process restless;
+    private Process busyProcess;
 
     @BeforeEach
     void starts_a_busy_process() throws IOException {
         assumeTrue(quota.missing().isEmpty(), "skipped, not passed: needs " + quota.missing());
-        restless = new ProcessBuilder("sh", "-c", "while :; do :; done").start();
+        busyProcess = new ProcessBuilder("sh", "-c", "while :; do :; done").start();
     }
 
     @AfterEach
     void close() throws InterruptedException {
-        if (restless != null) restless.destroyForcibly().waitFor();
+        if (busyProcess != null) busyProcess.destroyForcibly().waitFor();
         quota.close();
     }
 
     @Test
     void a_cpu_quota_slows_a_process_until_it_is_removed() throws IOException {
-        quota.limit("A", restless.pid(), 0.05);
+        quota.limit("A", busyProcess.pid(), 0.05);
         var group = groups(MINE).get(0);
-        await().atMost(PATIENCE).until(() -> throttled(group) > 3);
-        assertThat(Files.readString(Path.of("/proc", "" + restless.pid(), "cgroup")))
+        await().atMost(TIMEOUT).until(() -> throttled(group) > 3);
+        assertThat(Files.readString(Path.of("/proc", "" + busyProcess.pid(), "cgroup")))
                 .contains(group.getFileName().toString());
         quota.lift("A");
         assertThat(limit(group)).isIn("-1", "max");
-        quota.limit("A", restless.pid(), 0.1);
+        quota.limit("A", busyProcess.pid(), 0.1);
         assertThat(limit(group)).isEqualTo("10000");
     }
 
     @Test
     void control_groups_are_removed_with_the_nodes() throws IOException, InterruptedException {
-        quota.limit("A", restless.pid(), 0.5);
+        quota.limit("A", busyProcess.pid(), 0.5);
         quota.lift("nobody");
         assertThat(groups(MINE)).hasSize(1);
-        restless.destroyForcibly().waitFor();
+        busyProcess.destroyForcibly().waitFor();
         quota.close();
         assertThat(groups(MINE)).isEmpty();
     }
@@ -67,7 +67,7 @@ final class CpuQuotaIT {
         var left = "parvi-" + dead.pid() + "-1-A";
         Files.createDirectory(hierarchy().resolve(left));
         assertThat(groups(left)).hasSize(1);
-        quota.limit("A", restless.pid(), 0.5);
+        quota.limit("A", busyProcess.pid(), 0.5);
         assertThat(groups(left)).isEmpty();
         assertThat(groups(MINE)).hasSize(1);
     }

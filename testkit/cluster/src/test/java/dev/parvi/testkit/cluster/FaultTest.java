@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class FaultTest {
     @Test
-    void a_fault_can_be_parsed_from_its_notation() {
+    void a_fault_is_identified_by_its_notation() {
         assertThat(Fault.kill("A"))
                 .hasToString("kill A")
                 .isEqualTo(Fault.kill("A"))
@@ -98,7 +98,7 @@ final class FaultTest {
     }
 
     @Test
-    void an_unknown_fault_is_rejected_with_a_suggestion() {
+    void invalid_arguments_are_rejected_with_a_suggestion() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Fault.partition("A B C"))
                 .withMessageContaining("two sides");

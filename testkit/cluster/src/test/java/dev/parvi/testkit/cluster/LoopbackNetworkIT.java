@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests connections between addresses through the kernel. */
 final class LoopbackNetworkIT {
-    private static final int PATIENCE_MILLIS = 60_000;
-    /** On loopback whatever arrives does so at once. */
+    private static final int TIMEOUT_MILLIS = 60_000;
+    /** On loopback, packets arrive at once or not at all. */
     private static final int SILENCE_MILLIS = 300;
 
     private static final Link A_TO_B = new Link("A", "B");
@@ -56,11 +56,11 @@ final class LoopbackNetworkIT {
             server.bind(new InetSocketAddress(network.hostOf("B"), 0));
             try (var client = new Socket()) {
                 client.bind(new InetSocketAddress(network.hostOf("A"), 0));
-                client.connect(server.getLocalSocketAddress(), PATIENCE_MILLIS);
+                client.connect(server.getLocalSocketAddress(), TIMEOUT_MILLIS);
                 try (var accepted = server.accept()) {
                     network.cut(List.of(A_TO_B));
                     accepted.getOutputStream().write(1);
-                    client.setSoTimeout(PATIENCE_MILLIS);
+                    client.setSoTimeout(TIMEOUT_MILLIS);
                     assertThat(client.getInputStream().read()).isEqualTo(1);
                     client.getOutputStream().write(2);
                     accepted.setSoTimeout(SILENCE_MILLIS);
@@ -133,7 +133,7 @@ final class LoopbackNetworkIT {
     }
 
     private boolean connects(String from, String to) throws IOException {
-        return connects(from, to, PATIENCE_MILLIS);
+        return connects(from, to, TIMEOUT_MILLIS);
     }
 
     private boolean isCut(String from, String to) throws IOException {

@@ -32,7 +32,7 @@ final class MissingToolsIT {
     static final class Bare {
         public static void main(String[] none) {
             var events = EngineTestKit.engine("junit-jupiter")
-                    .selectors(selectClass(Wanting.class))
+                    .selectors(selectClass(WithRequirements.class))
                     .execute()
                     .testEvents();
             events.skipped().stream().forEach(event -> System.out.println(event.getRequiredPayload(String.class)));
@@ -40,16 +40,16 @@ final class MissingToolsIT {
         }
     }
 
-    static final class Wanting {
+    static final class WithRequirements {
         @Test
         @ClusterTest(needs = Needs.DISK)
-        void wants_a_disk(TestCluster cluster) {
+        void requires_a_disk(TestCluster cluster) {
             throw new AssertionError("there is a " + cluster);
         }
 
         @Test
         @ClusterTest(store = TestStore.POSTGRES)
-        void wants_postgres(TestCluster cluster) {
+        void requires_postgres(TestCluster cluster) {
             throw new AssertionError("there is a " + cluster);
         }
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An example of a test by a user. */
 final class OrdersIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @RegisterExtension
     static final Cassandra CASSANDRA = Cassandra.nodes(1);
@@ -29,7 +29,7 @@ final class OrdersIT {
         try (var store = EventStore.open(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load()))) {
             var ordered = new Record(ByteString.copyFromUtf8("ordered"), "");
             assertThat(store.append(new Append("order/1", 0, "writer", List.of(ordered))))
-                    .succeedsWithin(PATIENCE)
+                    .succeedsWithin(TIMEOUT)
                     .isEqualTo(new Appended(1));
         }
     }

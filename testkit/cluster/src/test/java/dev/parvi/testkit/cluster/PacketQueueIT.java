@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests sockets between addresses whose packets are delayed and modified. */
 final class PacketQueueIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int SILENCE_MILLIS = 300;
     private static final int DATAGRAMS = 200;
     private static final Link A_TO_B = new Link("A", "B");
@@ -101,9 +101,9 @@ final class PacketQueueIT {
             for (var n = 0; n < DATAGRAMS; n++) send(from, to, n);
             assertThat(arrives(to)).isFalse();
             // A modified bit in the port or the length is not counted as a checksum error.
-            await().atMost(PATIENCE).until(() -> counter("Udp:", "InCsumErrors") > before + DATAGRAMS / 2);
+            await().atMost(TIMEOUT).until(() -> counter("Udp:", "InCsumErrors") > before + DATAGRAMS / 2);
             network.heal();
-            to.setSoTimeout((int) PATIENCE.toMillis());
+            to.setSoTimeout((int) TIMEOUT.toMillis());
             send(from, to, 1);
             assertThat(receive(to)).isEqualTo(1);
         }
@@ -119,10 +119,10 @@ final class PacketQueueIT {
                 var client = new Socket()) {
             server.bind(new InetSocketAddress(network.hostOf("B"), 0));
             client.bind(new InetSocketAddress(network.hostOf("A"), 0));
-            client.connect(server.getLocalSocketAddress(), (int) PATIENCE.toMillis());
+            client.connect(server.getLocalSocketAddress(), (int) TIMEOUT.toMillis());
             try (var accepted = server.accept()) {
-                accepted.setSoTimeout((int) PATIENCE.toMillis());
-                await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(() -> {
+                accepted.setSoTimeout((int) TIMEOUT.toMillis());
+                await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> {
                     passesUnharmed(client, accepted);
                     return counter("Tcp:", "InCsumErrors") > errors && counter("Tcp:", "RetransSegs") > again;
                 });
@@ -132,10 +132,10 @@ final class PacketQueueIT {
 
     /** Verifies that data arrives unchanged. */
     private static void passesUnharmed(Socket client, Socket accepted) throws IOException {
-        var told = new byte[10_000];
-        new Random().nextBytes(told);
-        client.getOutputStream().write(told);
-        assertThat(accepted.getInputStream().readNBytes(told.length)).isEqualTo(told);
+        var payload = new byte[10_000];
+        new Random().nextBytes(payload);
+        client.getOutputStream().write(payload);
+        assertThat(accepted.getInputStream().readNBytes(payload.length)).isEqualTo(payload);
     }
 
     @Test
@@ -152,15 +152,15 @@ final class PacketQueueIT {
         try (var queue = PacketQueue.open();
                 var from = socket("A");
                 var to = socket("B")) {
-            var way = new Rule(queue, from, to);
+            var rule = new Rule(queue, from, to);
             queue.treat(
-                    way.addresses(), treatment -> treatment.delaying(Duration.ofSeconds(10), Duration.ofSeconds(10)));
+                    rule.addresses(), treatment -> treatment.delaying(Duration.ofSeconds(10), Duration.ofSeconds(10)));
             for (var n = 0; n < DATAGRAMS; n++) send(from, to, n);
-            await().atMost(PATIENCE).until(() -> queue.held() == DATAGRAMS);
+            await().atMost(TIMEOUT).until(() -> queue.held() == DATAGRAMS);
             queue.clear();
             assertThat(queue.held()).isZero();
             assertThat(receive(to, DATAGRAMS)).isEqualTo(numbers());
-            way.remove();
+            rule.remove();
         }
     }
 
@@ -169,12 +169,12 @@ final class PacketQueueIT {
         try (var queue = PacketQueue.open(10);
                 var from = socket("A");
                 var to = socket("B")) {
-            var way = new Rule(queue, from, to);
+            var rule = new Rule(queue, from, to);
             queue.treat(
-                    way.addresses(), treatment -> treatment.delaying(Duration.ofSeconds(10), Duration.ofSeconds(10)));
+                    rule.addresses(), treatment -> treatment.delaying(Duration.ofSeconds(10), Duration.ofSeconds(10)));
             for (var n = 0; n < DATAGRAMS; n++) send(from, to, n);
-            await().atMost(PATIENCE).until(() -> queue.dropped() == DATAGRAMS - 10);
-            way.remove();
+            await().atMost(TIMEOUT).until(() -> queue.dropped() == DATAGRAMS - 10);
+            rule.remove();
         }
     }
 
@@ -198,7 +198,7 @@ final class PacketQueueIT {
             assertThat(connects(from, to, SILENCE_MILLIS)).isFalse();
             test.destroyForcibly().waitFor();
             assertThat(iptables("-S")).contains("PARVI-" + test.pid()).contains("NFQUEUE");
-            assertThat(connects(from, to, (int) PATIENCE.toMillis())).isTrue();
+            assertThat(connects(from, to, (int) TIMEOUT.toMillis())).isTrue();
         }
         network.delay(A_TO_B, Duration.ZERO, Duration.ofMillis(1));
         assertThat(iptables("-S")).doesNotContain("PARVI-" + test.pid()).contains("NFQUEUE");
@@ -214,7 +214,7 @@ final class PacketQueueIT {
                 network.delay(A_TO_B, Duration.ofSeconds(10), Duration.ofSeconds(10));
                 System.out.println(network.hostOf("A"));
                 System.out.println(network.hostOf("B"));
-                Thread.sleep(PATIENCE.toMillis());
+                Thread.sleep(TIMEOUT.toMillis());
             }
         }
     }
@@ -250,7 +250,7 @@ final class PacketQueueIT {
 
     private DatagramSocket socket(String node) throws IOException {
         var socket = new DatagramSocket(new InetSocketAddress(InetAddress.getByName(network.hostOf(node)), 0));
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         return socket;
     }
 
@@ -281,7 +281,7 @@ final class PacketQueueIT {
     }
 
     private boolean connects(String from, String to) throws IOException {
-        return connects(network.hostOf(from), network.hostOf(to), (int) PATIENCE.toMillis());
+        return connects(network.hostOf(from), network.hostOf(to), (int) TIMEOUT.toMillis());
     }
 
     private boolean isCut(String from, String to) throws IOException {

@@ -24,15 +24,15 @@ final class NodeLogsTest {
             assertThat(logs).isNotNull();
             log("A");
             log("B");
-            LOG.info("said by the test");
+            LOG.info("logged by the test");
         }
         for (var node : new String[] {"A", "B"})
             assertThat(Files.readAllLines(folder.resolve(node)))
                     .satisfiesExactlyInAnyOrder(
                             line -> assertThat(line)
                                     .contains(
-                                            "\"node\":\"" + node + "\"", "\"level\":\"INFO\"", "said by " + node + '"'),
-                            line -> assertThat(line).contains("said by a thread of " + node),
+                                            "\"node\":\"" + node + "\"", "\"level\":\"INFO\"", "logged by " + node + '"'),
+                            line -> assertThat(line).contains("logged by a thread of " + node),
                             line -> assertThat(line).contains("a warning of Pekko's"));
     }
 
@@ -47,12 +47,12 @@ final class NodeLogsTest {
 
     private void log(String node) throws IOException {
         run(node, () -> {
-            LOG.info("said by {}", node);
+            LOG.info("logged by {}", node);
             LOG.debug("too quiet");
             PEKKO.warn("a warning of Pekko's");
             PEKKO.info("too quiet");
             ARTERY.warn("too quiet");
-            new Thread(() -> LOG.warn("said by a thread of " + node)).start();
+            new Thread(() -> LOG.warn("logged by a thread of " + node)).start();
         });
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class RelaysIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private static final Link A_TO_B = new Link("A", "B");
     private static final Link B_TO_A = new Link("B", "A");
@@ -40,16 +40,16 @@ final class RelaysIT {
         relays.enter("B", 2);
         for (var listener : List.of(a, b)) {
             listener.start();
-            open.add(listener.door);
+            open.add(listener.serverSocket);
         }
-        a.reachedAt = relays.open("A", a.door.getLocalPort());
-        b.reachedAt = relays.open("B", b.door.getLocalPort());
+        a.reachedAt = relays.open("A", a.serverSocket.getLocalPort());
+        b.reachedAt = relays.open("B", b.serverSocket.getLocalPort());
     }
 
     @AfterEach
     void stop() throws Exception {
         for (var each : open) each.close();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> Thread.getAllStackTraces().keySet().stream()
                         .noneMatch(thread -> thread.getName().startsWith("relay-")));
     }
@@ -125,18 +125,18 @@ final class RelaysIT {
         assertThat(List.of(from, to)).allMatch(RelaysIT::hasEnded);
         assertThatThrownBy(() -> call(a, 2)).isInstanceOf(ConnectException.class);
         assertThat(call(b, 1).getInputStream().read())
-                .as("its number is no longer known")
+                .as("its UID is no longer known")
                 .isEqualTo(-1);
 
-        assertThat(relays.open("A", a.door.getLocalPort())).isEqualTo(a.reachedAt);
+        assertThat(relays.open("A", a.serverSocket.getLocalPort())).isEqualTo(a.reachedAt);
         relays.heal();
         send(call(a, 2), ", again");
         a.awaits("back, again");
     }
 
     /** Includes the bytes before the first text: the magic number, the stream id, a length, and the start of a message up to its number. */
-    private Socket call(Listener whom, long uid) throws IOException {
-        var call = new Socket(InetAddress.getLoopbackAddress(), whom.reachedAt);
+    private Socket call(Listener target, long uid) throws IOException {
+        var call = new Socket(InetAddress.getLoopbackAddress(), target.reachedAt);
         open.add(call);
         var head = ByteBuffer.allocate(Listener.HEAD).order(ByteOrder.LITTLE_ENDIAN);
         head.putLong(Listener.HEAD - Long.BYTES, uid);
@@ -161,11 +161,11 @@ final class RelaysIT {
     private static final class Listener {
         private static final int HEAD = 21;
 
-        private final ServerSocket door = door();
-        private final ByteArrayOutputStream heard = new ByteArrayOutputStream();
+        private final ServerSocket serverSocket = serverSocket();
+        private final ByteArrayOutputStream received = new ByteArrayOutputStream();
         private int reachedAt;
 
-        private static ServerSocket door() {
+        private static ServerSocket serverSocket() {
             try {
                 return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
             } catch (IOException failure) {
@@ -177,11 +177,11 @@ final class RelaysIT {
             daemon(() -> {
                 try {
                     while (true) {
-                        var call = door.accept();
+                        var call = serverSocket.accept();
                         daemon(() -> listen(call));
                     }
                 } catch (IOException closed) {
-                    Relays.close(door);
+                    Relays.close(serverSocket);
                 }
             });
         }
@@ -197,27 +197,27 @@ final class RelaysIT {
                 call.getInputStream().readNBytes(HEAD);
                 for (var next = call.getInputStream().read();
                         next >= 0;
-                        next = call.getInputStream().read()) heard.write(next);
+                        next = call.getInputStream().read()) received.write(next);
             } catch (IOException ended) {
                 Relays.close(call);
             }
         }
 
         void awaits(String text) {
-            await().atMost(PATIENCE)
-                    .until(() -> heard.toString(StandardCharsets.US_ASCII).equals(text));
+            await().atMost(TIMEOUT)
+                    .until(() -> received.toString(StandardCharsets.US_ASCII).equals(text));
         }
 
         void awaitsAllOf(String... texts) {
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(heard.toString(StandardCharsets.US_ASCII))
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(received.toString(StandardCharsets.US_ASCII))
                             .contains(texts));
         }
 
         void stays(String text) {
             await().during(A_WHILE)
-                    .atMost(A_WHILE.plus(PATIENCE))
-                    .until(() -> heard.toString(StandardCharsets.US_ASCII).equals(text));
+                    .atMost(A_WHILE.plus(TIMEOUT))
+                    .until(() -> received.toString(StandardCharsets.US_ASCII).equals(text));
         }
     }
 }

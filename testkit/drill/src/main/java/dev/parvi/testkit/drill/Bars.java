@@ -1,6 +1,6 @@
 package dev.parvi.testkit.drill;
 
-import dev.parvi.testkit.drill.DrillLog.Happening;
+import dev.parvi.testkit.drill.DrillLog.LogEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,11 +21,11 @@ final class Bars {
     private Bars() {}
 
     /** Returns the bars in the order in which they began. */
-    static List<Bar> of(List<Happening> happenings, Duration end) {
+    static List<Bar> of(List<LogEntry> entries, Duration end) {
         var bars = new Bars();
-        for (var happening : happenings) {
-            if (happening.isFault()) bars.onFault(happening.at(), happening.text());
-            else if (!happening.node().isEmpty()) bars.onNote(happening);
+        for (var entry : entries) {
+            if (entry.isFault()) bars.onFault(entry.at(), entry.text());
+            else if (!entry.node().isEmpty()) bars.onNote(entry);
         }
         List.copyOf(bars.open.keySet()).forEach(lane -> bars.close(lane, end));
         return bars.bars;
@@ -66,7 +66,7 @@ final class Bars {
         }
     }
 
-    private void onNote(Happening note) {
+    private void onNote(LogEntry note) {
         if (note.text().contains("ended on its own")) begin(note.node(), note.at(), Kind.GONE, note.text());
         if (note.text().contains("is ready")) close(note.node(), note.at());
     }

@@ -30,7 +30,7 @@ final class Chart {
     private Chart(DrillResult result) {
         this.result = result;
         this.end = Math.max(1, seconds(result.took()));
-        this.bars = Bars.of(result.happenings(), result.took());
+        this.bars = Bars.of(result.entries(), result.took());
         var links = new TreeSet<String>();
         bars.stream().map(Bar::lane).filter(lane -> lane.length() > 1).forEach(links::add);
         var all = new TreeSet<>(TestCluster.names(result.plan().nodes()));

@@ -106,8 +106,8 @@ final class Client implements Runnable {
         var node = first.isEmpty() ? nodes.choose(random) : first;
         first = "";
         var answer = sender.ask(nodes.url(node), choice.request(), choice.id(), key);
-        if (answer.status() == 500) tally.odd(answer.told() + " to " + choice);
-        if (answer.meaning() == Meaning.REFUSED) tally.refused(answer.told());
+        if (answer.status() == 500) tally.odd(answer.summary() + " to " + choice);
+        if (answer.meaning() == Meaning.REFUSED) tally.refused(answer.summary());
         if (answer.meaning() == Meaning.LATER || answer.meaning() == Meaning.UNKNOWN) nodes.avoid(node);
         return answer;
     }
@@ -115,7 +115,7 @@ final class Client implements Runnable {
     /** A success does not say whether the command stored anything. If the entity type leaves that open, this method asks the store. */
     private void done(Operation command, Choice choice, Answer answer, Random random) {
         var type = choice.request().type();
-        if (plan.sure().contains(type) || isStored(command, choice, random)) {
+        if (plan.alwaysStoring().contains(type) || isStored(command, choice, random)) {
             command.acknowledged(answer.revision(), answer.reply(), answer.isReplayed());
             tally.acknowledged(type);
         } else {

@@ -2,7 +2,7 @@ package dev.parvi.testkit.drill;
 
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.TestCluster;
-import dev.parvi.testkit.drill.DrillLog.Happening;
+import dev.parvi.testkit.drill.DrillLog.LogEntry;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ final class ConsoleReporter {
     private final boolean isTerminal;
     private final Set<String> frozen = new TreeSet<>();
     private boolean isStoreStopped;
-    private Duration told = Duration.ZERO;
+    private Duration lastPrinted = Duration.ZERO;
     private int width;
 
     ConsoleReporter(PrintWriter out, boolean isTerminal) {
@@ -26,23 +26,23 @@ final class ConsoleReporter {
         this.isTerminal = isTerminal;
     }
 
-    synchronized void say(String line) {
+    synchronized void print(String line) {
         clear();
         out.println(line);
         out.flush();
     }
 
-    synchronized void onHappening(Happening happening) {
-        var words = happening.text().split(" ");
-        if (happening.isFault() && words[0].equals("freeze")) frozen.add(words[1]);
-        if (happening.isFault() && words[0].matches("thaw|restart")) frozen.remove(words[1]);
-        if (happening.isFault() && words[0].matches("stop|start")) isStoreStopped = words[0].equals("stop");
-        say("  " + padded(happening.at()) + "  " + happening.text());
+    synchronized void onEntry(LogEntry entry) {
+        var words = entry.text().split(" ");
+        if (entry.isFault() && words[0].equals("freeze")) frozen.add(words[1]);
+        if (entry.isFault() && words[0].matches("thaw|restart")) frozen.remove(words[1]);
+        if (entry.isFault() && words[0].matches("stop|start")) isStoreStopped = words[0].equals("stop");
+        print("  " + padded(entry.at()) + "  " + entry.text());
     }
 
     synchronized void status(DrillResult.Sample sample, List<TestNode> nodes) {
-        if (!isTerminal && sample.at().minus(told).compareTo(STATUS_IN_LOG) < 0) return;
-        told = sample.at();
+        if (!isTerminal && sample.at().minus(lastPrinted).compareTo(STATUS_IN_LOG) < 0) return;
+        lastPrinted = sample.at();
         var line = String.format(
                 Locale.ROOT,
                 "  %s  %,d/s acknowledged, longest wait %.1f s, %s",

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * starts again after the episode. Each episode begins with all nodes up. For use by one thread.
  */
 final class Director {
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration READY_MAX = Duration.ofSeconds(90);
     private static final int STARTS_MAX = 3;
 
@@ -112,7 +112,7 @@ final class Director {
     }
 
     /** Detects nodes that ended on their own. Thread-safe. */
-    void look() {
+    void detectExits() {
         for (var name : names) {
             if (cluster.node(name).isAlive() || !down.add(name)) continue;
             var code = cluster.node(name).exitCode();
@@ -122,13 +122,13 @@ final class Director {
     }
 
     /** Detects nodes that ended on their own and starts them again. */
-    void lookAndStart() throws InterruptedException {
-        look();
+    void restartExited() throws InterruptedException {
+        detectExits();
         if (!down.isEmpty()) start(new TreeSet<>(down));
     }
 
     private void settle() throws InterruptedException {
-        lookAndStart();
+        restartExited();
         var until = System.nanoTime() + READY_MAX.toNanos();
         for (var name : names) {
             while (!isReady(name)) {
@@ -136,8 +136,8 @@ final class Director {
                     failures.add(name + " was not ready " + READY_MAX.toSeconds() + " s after the repair");
                     return;
                 }
-                Thread.sleep(LOOK.toMillis());
-                lookAndStart();
+                Thread.sleep(POLL_INTERVAL.toMillis());
+                restartExited();
             }
         }
     }
@@ -190,10 +190,10 @@ final class Director {
         var thawed = nodeOf(Fault::thaw, fault);
         if (thawed.isPresent()) {
             onFrozen.accept(thawed.get());
-            Thread.sleep(LOOK.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
         log.fault(fault.toString());
-        // Marked before the fault is applied, so that {@link #look} does not report a node that ended on its own.
+        // Marked before the fault is applied, so that {@link #detectExits} does not report a node that ended on its own.
         nodeOf(Fault::kill, fault).or(() -> nodeOf(Fault::terminate, fault)).ifPresent(down::add);
         if (endsAll(fault)) down.addAll(names);
         var begun = System.nanoTime();
@@ -231,10 +231,10 @@ final class Director {
     /** Returns false if the drill is to end early. */
     private boolean waitUntil(Duration at, boolean startsNodes) throws InterruptedException {
         while (!isStopped && log.elapsed().compareTo(at) < 0) {
-            if (startsNodes) lookAndStart();
-            else look();
+            if (startsNodes) restartExited();
+            else detectExits();
             var left = at.minus(log.elapsed());
-            Thread.sleep(Math.max(1, Math.min(LOOK.toMillis(), left.toMillis())));
+            Thread.sleep(Math.max(1, Math.min(POLL_INTERVAL.toMillis(), left.toMillis())));
         }
         return !isStopped;
     }

@@ -122,12 +122,12 @@ final class Drill {
         var begun = Instant.now();
         try (var canary = StallCanary.start();
                 var cluster = started()) {
-            console.say("All failures from here on are intended, unless the verdict says otherwise.");
-            console.say("");
-            var log = new DrillLog(console::onHappening);
+            console.print("All failures from here on are intended, unless the verdict says otherwise.");
+            console.print("");
+            var log = new DrillLog(console::onEntry);
             var nodes = new Nodes(cluster, plan.scheme());
             var workload = new Workload(plan, history, nodes, tally, new Sender(client));
-            var running = new Director(cluster, plan.nodes(), log, workload::rush);
+            var running = new Director(cluster, plan.nodes(), log, workload::sendBurst);
             director = running;
             if (isStopped) running.stop();
             var ticker = ticker(log, cluster, workload, running);
@@ -146,7 +146,7 @@ final class Drill {
     private TestCluster started() {
         var kind = plan.server();
         if (kind != null) {
-            var server = StoreServer.start(kind, plan.folder(), console::say);
+            var server = StoreServer.start(kind, plan.folder(), console::print);
             config = ConfigFactory.parseMap(server.settings()).withFallback(config);
             return TestCluster.start(plan.folder(), plan.nodes(), server, plan.arguments(), needed);
         }
@@ -178,7 +178,7 @@ final class Drill {
                 Stream.concat(skipped().stream(), unread.stream()).toList(),
                 tally.oddities(),
                 tally.oddCount(),
-                log.happenings(),
+                log.entries(),
                 List.copyOf(samples),
                 stalls,
                 tally.longestWait(),
@@ -188,12 +188,12 @@ final class Drill {
 
     /** Waits until all commands have an outcome and all streams have caught up, with all nodes up, and checks the history. */
     private Verdict judge(Workload workload, Director running) throws InterruptedException {
-        console.say("all faults are repaired; open commands are retried until their outcome is known");
+        console.print("all faults are repaired; open commands are retried until their outcome is known");
         workload.end();
         var until = System.nanoTime() + DECIDE_MAX.toNanos();
         while (workload.hasOpen()) {
             if (System.nanoTime() > until) workload.giveUp();
-            running.lookAndStart();
+            running.restartExited();
             Thread.sleep(50);
         }
         running.repair();
@@ -207,10 +207,10 @@ final class Drill {
             }
             Judge.Requests requests = (entity, method, key) -> {
                 // The decisions of other types may depend on the time.
-                if (!plan.sure().contains(entity.substring(0, entity.indexOf('/')))) return Optional.empty();
+                if (!plan.alwaysStoring().contains(entity.substring(0, entity.indexOf('/')))) return Optional.empty();
                 return Client.Key.isValid(key) ? Optional.of(workload.requestOf(key)) : effects.requestOf(key);
             };
-            console.say("comparing the journal with the clients' answers");
+            console.print("comparing the journal with the clients' answers");
             return Judge.of(requests, entities.toArray(Entity<?, ?>[]::new))
                     .with(effects)
                     .judge(history, Journal.of(store));
@@ -222,18 +222,18 @@ final class Drill {
         var consumers =
                 NodeSettings.from(plan.config()).runsConsumers() ? Consumers.of(entities) : List.<EventConsumer<?>>of();
         if (!consumers.isEmpty()) {
-            console.say("waiting until consumers have handled all events");
-            unhandled = UnhandledEvents.await(new ConsumerAdmin(consumers, store), running::lookAndStart);
+            console.print("waiting until consumers have handled all events");
+            unhandled = UnhandledEvents.await(new ConsumerAdmin(consumers, store), running::restartExited);
         }
         var until = System.nanoTime() + EFFECTS_MAX.toNanos();
         var effects = effects(store, consumers);
         // A scheduled command that found its entity unavailable is repeated after a pause.
         while (effects.hasViolations() && System.nanoTime() < until) {
-            running.lookAndStart();
+            running.restartExited();
             Thread.sleep(TICK.toMillis());
             effects = effects(store, consumers);
         }
-        if (effects.events() > 0) console.say(effects.toString());
+        if (effects.events() > 0) console.print(effects.toString());
         return effects;
     }
 
@@ -242,7 +242,7 @@ final class Drill {
         var known = needed.contains(Needs.CLOCK) ? new KnownRevisions() : KnownRevisions.of(history);
         var isLateFeed = PersistenceSettings.from(config).store().contains("cassandra:");
         var scheduled = new ScheduledEffects(known, isLateFeed ? NOTICE_LATE_FEED : NOTICE);
-        return Effects.of(entities, consumers, Journal.of(store), scheduled, plan.sure()::contains);
+        return Effects.of(entities, consumers, Journal.of(store), scheduled, plan.alwaysStoring()::contains);
     }
 
     /** Gives the stream time to deliver all stored events. Events that are still missing then count as violations. */
@@ -250,7 +250,7 @@ final class Drill {
         var until = System.nanoTime() + STREAMS_MAX.toNanos();
         var head = store.head(reader.entity()).orTimeout(30, TimeUnit.SECONDS).join();
         while (!reader.isForbidden() && reader.last() < head && System.nanoTime() < until) {
-            running.lookAndStart();
+            running.restartExited();
             Thread.sleep(50);
         }
         reader.close();
@@ -276,8 +276,8 @@ final class Drill {
                     var before = 0L;
                     for (var next = System.nanoTime() + TICK.toNanos(); !isOver; next += TICK.toNanos()) {
                         while (!isOver && System.nanoTime() < next) LockSupport.parkNanos(next - System.nanoTime());
-                        running.look();
-                        workload.readers().forEach(StreamReader::leaveSilence);
+                        running.detectExits();
+                        workload.readers().forEach(StreamReader::closeIfSilent);
                         var now = tally.acknowledged();
                         var sample = new DrillResult.Sample(log.elapsed(), now - before, tally.currentWait());
                         samples.add(sample);

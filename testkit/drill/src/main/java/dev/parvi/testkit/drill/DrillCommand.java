@@ -140,19 +140,19 @@ public final class DrillCommand implements Callable<Integer> {
 
     private static void introduce(Drill drill, ConsoleReporter console) {
         var plan = drill.plan();
-        console.say("Drill of " + String.join(", ", plan.requests().typeNames()) + ": seed " + plan.seed() + ", "
+        console.print("Drill of " + String.join(", ", plan.requests().typeNames()) + ": seed " + plan.seed() + ", "
                 + DrillLog.clock(plan.duration()) + ", " + plan.nodes() + " nodes, " + plan.clients() + " clients, "
                 + plan.ids() + " entities of each type, on " + plan.store() + ".");
-        drill.skipped().forEach(console::say);
+        drill.skipped().forEach(console::print);
     }
 
     private static void conclude(DrillResult result, Path report, ConsoleReporter console) {
-        console.say("");
-        console.say(result.sentence());
-        result.violations().stream().limit(SENTENCES_SHOWN).forEach(sentence -> console.say("  " + sentence));
-        result.remarks().forEach(console::say);
-        console.say("The report is " + report + ".");
-        result.kept().forEach(kept -> console.say("Data and logs of the nodes are in " + kept + "."));
+        console.print("");
+        console.print(result.sentence());
+        result.violations().stream().limit(SENTENCES_SHOWN).forEach(sentence -> console.print("  " + sentence));
+        result.remarks().forEach(console::print);
+        console.print("The report is " + report + ".");
+        result.kept().forEach(kept -> console.print("Data and logs of the nodes are in " + kept + "."));
     }
 
     /** The first signal ends the drill early with a result, the second at once. The nodes end with this process. */
@@ -160,7 +160,7 @@ public final class DrillCommand implements Callable<Integer> {
         for (var name : List.of("INT", "TERM")) {
             Signal.handle(new Signal(name), signal -> {
                 if (drill.stop())
-                    console.say(
+                    console.print(
                             "Ending early: repairing all faults and checking the result. Press again to end at once.");
                 else new Thread(() -> System.exit(StartFailure.Exit.FAULT.code())).start();
             });

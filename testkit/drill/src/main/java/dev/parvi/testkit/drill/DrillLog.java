@@ -9,13 +9,13 @@ import java.util.function.Consumer;
 /** The clock of a drill and its log of events. */
 final class DrillLog {
     private final long beginNanos = System.nanoTime();
-    private final List<Happening> happenings = new ArrayList<>();
-    private final Consumer<Happening> listener;
+    private final List<LogEntry> entries = new ArrayList<>();
+    private final Consumer<LogEntry> listener;
 
     /**
      * @param listener receives each entry when it is added
      */
-    DrillLog(Consumer<Happening> listener) {
+    DrillLog(Consumer<LogEntry> listener) {
         this.listener = listener;
     }
 
@@ -31,7 +31,7 @@ final class DrillLog {
 
     /** Logs a fault that begins now. */
     void fault(String notation) {
-        add(new Happening(elapsed(), notation, true, ""));
+        add(new LogEntry(elapsed(), notation, true, ""));
     }
 
     /**
@@ -40,19 +40,19 @@ final class DrillLog {
      * @param node the node concerned, {@code store}, or an empty string for the whole cluster
      */
     void note(String node, String text) {
-        add(new Happening(elapsed(), text, false, node));
+        add(new LogEntry(elapsed(), text, false, node));
     }
 
-    private void add(Happening happening) {
-        synchronized (happenings) {
-            happenings.add(happening);
+    private void add(LogEntry entry) {
+        synchronized (entries) {
+            entries.add(entry);
         }
-        listener.accept(happening);
+        listener.accept(entry);
     }
 
-    List<Happening> happenings() {
-        synchronized (happenings) {
-            return List.copyOf(happenings);
+    List<LogEntry> entries() {
+        synchronized (entries) {
+            return List.copyOf(entries);
         }
     }
 
@@ -69,5 +69,5 @@ final class DrillLog {
      * @param isFault whether the drill caused it
      * @param node the node concerned, {@code store}, or an empty string for the whole cluster
      */
-    record Happening(Duration at, String text, boolean isFault, String node) {}
+    record LogEntry(Duration at, String text, boolean isFault, String node) {}
 }

@@ -51,7 +51,7 @@ final class DrillOptions {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "Maximum number of requests a second, of all clients together. Default: 50 of each client")
+            description = "Maximum number of requests a second, of all clients together. Default: 50 per client")
     private @Nullable Integer rate;
 
     @Option(

@@ -1,6 +1,6 @@
 package dev.parvi.testkit.drill;
 
-import dev.parvi.testkit.drill.DrillLog.Happening;
+import dev.parvi.testkit.drill.DrillLog.LogEntry;
 import dev.parvi.testkit.history.Verdict;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +39,7 @@ record DrillResult(
         List<String> skipped,
         List<String> oddities,
         long oddCount,
-        List<Happening> happenings,
+        List<LogEntry> entries,
         List<Sample> samples,
         List<Stall> stalls,
         Duration longestWait,
@@ -69,7 +69,7 @@ record DrillResult(
                 skipped,
                 oddities,
                 oddCount,
-                happenings,
+                entries,
                 samples,
                 stalls,
                 longestWait,
@@ -88,9 +88,9 @@ record DrillResult(
 
     /** Returns the number of faults, without repairs. */
     long faults() {
-        return happenings.stream()
-                .filter(happening -> happening.isFault()
-                        && !happening.text().matches("(restart|thaw|feed|heal|remove|start |clear|mend|right).*"))
+        return entries.stream()
+                .filter(entry -> entry.isFault()
+                        && !entry.text().matches("(restart|thaw|feed|heal|remove|start |clear|mend|right).*"))
                 .count();
     }
 

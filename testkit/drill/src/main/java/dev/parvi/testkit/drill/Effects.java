@@ -36,7 +36,7 @@ final class Effects implements Checker {
     private final Map<String, Stored> byKey = new HashMap<>();
     private final Map<String, Message> requests = new ConcurrentHashMap<>();
     private final List<String> violations = new ArrayList<>();
-    /** The starts of the keys of commands that cannot be determined, because they depend on queries. */
+    /** The key prefixes of commands that cannot be determined, because they depend on queries. */
     private final Set<String> unclear = new HashSet<>();
 
     private long events;
@@ -111,7 +111,7 @@ final class Effects implements Checker {
         unclear.add(delivery.key() + "/");
     }
 
-    /** Takes note of a command that is or will be sent by a consumer, and returns it. */
+    /** Records a command that is or will be sent by a consumer, and returns it. */
     EntityCommand add(EntityCommand command) {
         requests.put(command.idempotencyKey(), command.request());
         return command;
@@ -124,7 +124,7 @@ final class Effects implements Checker {
 
     private void findOthers() {
         byKey.forEach((key, stored) -> {
-            // Keys of scheduled commands have the length of a name behind the revision.
+            // In the key of a scheduled command, the length of a name follows the revision.
             var cause = key.replaceFirst("@\\d+/", "/");
             if (!requests.containsKey(key) && unclear.stream().noneMatch(cause::startsWith))
                 violations.add(stored + " has the key \"" + key + "\", but no client and no consumer sends such a"

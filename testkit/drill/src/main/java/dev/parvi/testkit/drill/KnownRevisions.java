@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** When clients learned of the revisions of entities. Their clock is right, which nodes cannot know of theirs. */
+/** Records when clients received each revision of an entity. The clients' clock is correct, while those of nodes may be wrong. */
 final class KnownRevisions {
     private final Map<String, TreeMap<Long, Instant>> times = new HashMap<>();
 
@@ -20,7 +20,7 @@ final class KnownRevisions {
         return known;
     }
 
-    /** Takes note of an answer with this revision. */
+    /** Records an answer with this revision. */
     void add(String entity, long revision, Instant time) {
         times.computeIfAbsent(entity, first -> new TreeMap<>())
                 .merge(revision, time, (one, other) -> one.isBefore(other) ? one : other);

@@ -40,7 +40,7 @@ final class Nodes {
     }
 
     /** Uses all nodes again until the next failure. */
-    void forgive() {
+    void clearFailures() {
         avoidedUntil.clear();
     }
 }

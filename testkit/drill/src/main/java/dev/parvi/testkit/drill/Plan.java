@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param arguments further arguments of {@code parvi run} for each node
  * @param idPrefix the start of each entity id, so that a store can be used for several drills
  * @param folder the folder for the nodes' data and logs
- * @param sure entity types whose accepted commands always store an event
+ * @param alwaysStoring entity types whose accepted commands always store an event
  */
 record Plan(
         long seed,
@@ -40,7 +40,7 @@ record Plan(
         List<String> arguments,
         String idPrefix,
         Path folder,
-        List<String> sure) {
+        List<String> alwaysStoring) {
     /** Returns whether the store is a file in this drill's folder. */
     boolean hasFileOfItsOwn() {
         return idPrefix.isEmpty() && server == null;

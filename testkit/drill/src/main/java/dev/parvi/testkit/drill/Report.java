@@ -62,7 +62,7 @@ final class Report {
         checks();
         numbers();
         setting();
-        happenings();
+        entries();
         add(
                 "</main>\n<footer>Made by <code>parvi drill</code>, Parvi " + escaped(Node.version())
                         + ". The same seed, time and number of nodes give the same faults in the same order.</footer>\n</body>\n</html>\n");
@@ -98,7 +98,7 @@ final class Report {
     private void timeLine() {
         add("<section>\n<h2>Time line</h2>\n<figure>\n" + Chart.of(result) + "<figcaption>");
         var used = EnumSet.noneOf(Bars.Kind.class);
-        Bars.of(result.happenings(), result.took()).forEach(bar -> used.add(bar.kind()));
+        Bars.of(result.entries(), result.took()).forEach(bar -> used.add(bar.kind()));
         for (var kind : used) {
             var name = kind.name().toLowerCase(Locale.ROOT);
             add("<span class=\"key\"><i class=\"" + name + "\"></i>" + legend(kind) + "</span> ");
@@ -180,11 +180,11 @@ final class Report {
         add("</table>\n</section>\n");
     }
 
-    private void happenings() {
+    private void entries() {
         add("<section>\n<h2>Log</h2>\n<table class=\"log\">\n");
-        for (var happening : result.happenings())
-            add("<tr class=\"" + (happening.isFault() ? "fault" : "note") + "\"><td class=\"n\">"
-                    + DrillLog.clock(happening.at()) + "</td><td>" + escaped(happening.text()) + "</td></tr>\n");
+        for (var entry : result.entries())
+            add("<tr class=\"" + (entry.isFault() ? "fault" : "note") + "\"><td class=\"n\">"
+                    + DrillLog.clock(entry.at()) + "</td><td>" + escaped(entry.text()) + "</td></tr>\n");
         add("</table>\n</section>\n");
     }
 

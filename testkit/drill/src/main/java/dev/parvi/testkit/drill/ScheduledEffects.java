@@ -32,7 +32,7 @@ final class ScheduledEffects {
         this.notice = notice;
     }
 
-    /** Makes the changes of one event. */
+    /** Applies the changes of one event. */
     void change(String consumer, List<Change> changes) {
         for (var change : changes) {
             var own = pending.computeIfAbsent(consumer + "/" + change.entity(), first -> new HashMap<>());

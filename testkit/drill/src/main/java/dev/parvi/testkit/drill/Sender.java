@@ -110,7 +110,7 @@ final class Sender {
         }
 
         /** Returns a short text for messages, such as {@code 409 failed-precondition}. */
-        String told() {
+        String summary() {
             return status == 0 ? "no answer" : (status + " " + code(body)).strip();
         }
 

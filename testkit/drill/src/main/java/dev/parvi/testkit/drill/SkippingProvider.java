@@ -43,7 +43,7 @@ public final class SkippingProvider implements EventStore.Provider {
         return new FeedPage(events, page.damaged(), page.next(), page.isLast(), page.delayMillis());
     }
 
-    /** The same events each time. */
+    /** Selects the same events in each call. */
     private static boolean isLeftOut(StoredEvent event) {
         return Math.floorMod(event.entity().hashCode() + event.revision(), ONE_IN) == 0;
     }

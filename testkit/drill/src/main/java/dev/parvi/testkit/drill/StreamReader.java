@@ -30,7 +30,7 @@ final class StreamReader implements Runnable {
     private final Random random = new Random();
     private final AtomicReference<@Nullable InputStream> connection = new AtomicReference<>();
     private volatile long last;
-    private volatile long heardNanos = System.nanoTime();
+    private volatile long receivedNanos = System.nanoTime();
     private volatile boolean isOver;
     private volatile boolean isForbidden;
 
@@ -64,7 +64,7 @@ final class StreamReader implements Runnable {
                 follow(nodes.choose(random));
                 Thread.sleep(PAUSE.toMillis());
             } catch (IOException | UncheckedIOException broken) {
-                heardNanos = System.nanoTime();
+                receivedNanos = System.nanoTime();
             } catch (InterruptedException over) {
                 return;
             }
@@ -72,7 +72,7 @@ final class StreamReader implements Runnable {
     }
 
     private void follow(String node) throws IOException, InterruptedException {
-        heardNanos = System.nanoTime();
+        receivedNanos = System.nanoTime();
         var answer = sender.events(nodes.url(node), type, id, last);
         try (var body = answer.body();
                 var lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
@@ -86,15 +86,15 @@ final class StreamReader implements Runnable {
     }
 
     private void read(String line) {
-        heardNanos = System.nanoTime();
+        receivedNanos = System.nanoTime();
         if (!line.startsWith("id: ")) return;
         last = Long.parseLong(line.substring(4));
         sightings.saw(last);
     }
 
     /** Closes a connection that was silent for too long. Call it regularly. */
-    void leaveSilence() {
-        if (System.nanoTime() - heardNanos > SILENCE_MAX.toNanos()) leave();
+    void closeIfSilent() {
+        if (System.nanoTime() - receivedNanos > SILENCE_MAX.toNanos()) leave();
     }
 
     /** Stops reading, after there was time for all stored events to arrive. */
@@ -110,7 +110,7 @@ final class StreamReader implements Runnable {
         try {
             open.close();
         } catch (IOException broken) {
-            heardNanos = System.nanoTime();
+            receivedNanos = System.nanoTime();
         }
     }
 }

@@ -45,7 +45,7 @@ final class UnhandledEvents {
         return "the consumer " + consumer.getName() + " has not handled all events" + example;
     }
 
-    /** Work that may wait. */
+    /** An action that may block. */
     interface Repair {
         void run() throws InterruptedException;
     }

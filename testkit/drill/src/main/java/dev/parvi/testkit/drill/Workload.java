@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class Workload {
     private static final long COMMANDS_MAX = 200_000;
     private static final int READERS = 4;
-    private static final int RUSH = 30;
+    private static final int BURST_SIZE = 30;
 
     private final Plan plan;
     private final History history;
@@ -59,9 +59,9 @@ final class Workload {
      * Sends one request from each of several additional clients to this node. If the node is frozen, they wait in its sockets and are the
      * first requests that it handles afterwards. Also lets clients use all nodes again. For use by one thread.
      */
-    void rush(String node) {
-        nodes.forgive();
-        for (var end = numbers + RUSH; numbers < end && isRunning; numbers++) {
+    void sendBurst(String node) {
+        nodes.clearFailures();
+        for (var end = numbers + BURST_SIZE; numbers < end && isRunning; numbers++) {
             var client = new Client(this, numbers);
             clients.add(started(() -> client.sendOnce(node), "client-" + numbers));
         }
@@ -70,7 +70,7 @@ final class Workload {
     /** Stops new requests. Open commands are retried until their outcome is known. */
     void end() {
         isRunning = false;
-        nodes.forgive();
+        nodes.clearFailures();
     }
 
     /** Returns whether a client still waits for the outcome of a command. */

@@ -62,19 +62,19 @@ final class LinearizabilitySearch {
      * the one that began first.
      */
     private @Nullable Entry firstToTry() {
-        for (var entry = front.next; entry != null && !entry.isEnd; entry = entry.next) if (isLook(entry)) return entry;
+        for (var entry = front.next; entry != null && !entry.isEnd; entry = entry.next) if (isMatchingRead(entry)) return entry;
         return front.next;
     }
 
     /** Returns the next candidate. After a matching read, no other start needs to be tried. */
     private @Nullable Entry nextToTry(Entry entry) {
-        if (!isLook(entry)) return entry.next;
+        if (!isMatchingRead(entry)) return entry.next;
         var end = entry.next;
         while (end != null && !end.isEnd) end = end.next;
         return end;
     }
 
-    private boolean isLook(Entry entry) {
+    private boolean isMatchingRead(Entry entry) {
         var operation = operations.get(entry.operation);
         return operation.fits(held) && (operation.action() == Action.READ || operation.action() == Action.KEEP);
     }
@@ -90,7 +90,7 @@ final class LinearizabilitySearch {
     /** Removes the operation if it matches the value and leads to a state that was not visited before. */
     private boolean takes(Entry begin) {
         var operation = operations.get(begin.operation);
-        if (!operation.fits(held) || isInVain(operation)) return false;
+        if (!operation.fits(held) || isRedundant(operation)) return false;
         done.set(begin.operation);
         var after = operation.after(held);
         if (!visited.add(new Visited((BitSet) done.clone(), after))) {
@@ -111,7 +111,7 @@ final class LinearizabilitySearch {
      * Skips a write after an operation with an unknown outcome: nothing read that operation's value, so it may as well not have taken
      * effect.
      */
-    private boolean isInVain(Observation operation) {
+    private boolean isRedundant(Observation operation) {
         return operation.action() == Action.WRITE
                 && !taken.isEmpty()
                 && operations.get(taken.peek().begin.operation).isUnknown();
@@ -119,7 +119,7 @@ final class LinearizabilitySearch {
 
     private Entry putBack() {
         var last = taken.pop();
-        held = last.heldBefore;
+        held = last.throttledBefore;
         done.clear(last.begin.operation);
         if (last.begin.end != null) {
             last.begin.end.relink();
@@ -194,7 +194,7 @@ final class LinearizabilitySearch {
         }
     }
 
-    private record Taken(Entry begin, long heldBefore) {}
+    private record Taken(Entry begin, long throttledBefore) {}
 
     /** A visited state: the operations that have taken effect, and the register's value. */
     private record Visited(BitSet done, long held) {}

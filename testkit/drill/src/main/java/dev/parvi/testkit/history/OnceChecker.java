@@ -38,7 +38,7 @@ final class OnceChecker implements Checker {
                 onViolation.accept(place + "has the key " + command.key() + " of revision " + earlier.revision());
             var operations = sent.get(command.key());
             if (operations != null && operations.storesNothing && operations.any != null)
-                onViolation.accept(place + "is of " + operations.any + ", of which nothing was to be stored");
+                onViolation.accept(place + "belongs to " + operations.any + ", which must not be stored");
         }
     }
 

@@ -16,9 +16,9 @@ import java.util.function.Supplier;
 
 /** Reads a journal from an event store, a page at a time. */
 final class StoredJournal implements Journal {
-    private static final int STRETCH = 1_000;
+    private static final int EVENTS_PER_PAGE = 1_000;
     private static final int PAGE = 500;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final EventStore store;
@@ -34,7 +34,7 @@ final class StoredJournal implements Journal {
         while (reading.next <= head) {
             var before = reading.next;
             try {
-                await(() -> store.replay(entity, reading.next, head, STRETCH, reading::on));
+                await(() -> store.replay(entity, reading.next, head, EVENTS_PER_PAGE, reading::on));
                 // All later events were deleted on purpose.
                 if (reading.next == before) break;
             } catch (DamagedRecord damaged) {
@@ -59,15 +59,15 @@ final class StoredJournal implements Journal {
     }
 
     private static <T> T await(Supplier<CompletableFuture<T>> request) {
-        var end = System.nanoTime() + PATIENCE.toNanos();
+        var end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 return request.get().join();
             } catch (CompletionException failure) {
                 var cause = failure.getCause();
                 if (cause instanceof DamagedRecord damaged) throw damaged;
-                var isInVain = System.nanoTime() > end || Thread.currentThread().isInterrupted();
-                if (!(cause instanceof NotServing) || isInVain)
+                var isRedundant = System.nanoTime() > end || Thread.currentThread().isInterrupted();
+                if (!(cause instanceof NotServing) || isRedundant)
                     throw new IllegalStateException("the journal cannot be read: " + cause, cause);
                 LockSupport.parkNanos(PAUSE.toNanos());
             }

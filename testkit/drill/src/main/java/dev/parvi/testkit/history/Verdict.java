@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The result of a judgement.
+ * The result of checking a history.
  *
  * @param counts the number of operations and events checked
  * @param violations the number of violations by checker; includes every checker

@@ -138,8 +138,8 @@ class DrillOptionsTest {
                 () -> options("--report", nowhere.toString()).report());
     }
 
-    private static void refuses(String sentence, Runnable deed) {
-        assertThatThrownBy(deed::run)
+    private static void refuses(String sentence, Runnable action) {
+        assertThatThrownBy(action::run)
                 .isInstanceOfSatisfying(
                         StartFailure.class,
                         failure -> assertThat(failure.exit()).isEqualTo(StartFailure.Exit.USAGE))

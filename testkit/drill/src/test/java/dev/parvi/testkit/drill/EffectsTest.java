@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests that effects of a consumer are found to be missing, or to be too many. */
+/** Tests that missing and surplus effects of a consumer are detected. */
 class EffectsTest {
     private static final String KEY = "copier/%d/gadget/a/0/gadget/copies";
 
@@ -30,7 +30,7 @@ class EffectsTest {
     private static final String TIMER =
             "the Turn of gadget/copies that revision 1 of gadget/timer scheduled for " + TIME;
 
-    private final Books books = new Books();
+    private final InMemoryJournal journal = new InMemoryJournal();
     private final KnownRevisions known = new KnownRevisions();
 
     @Test
@@ -79,7 +79,7 @@ class EffectsTest {
     @Test
     void a_scheduled_command_with_one_effect_passes() {
         turn("timer", "c1-1");
-        books.append("copies", TIMER_KEY, TIME);
+        journal.append("copies", TIMER_KEY, TIME);
 
         assertThat(violations()).isEmpty();
     }
@@ -94,7 +94,7 @@ class EffectsTest {
     @Test
     void a_scheduled_command_that_is_sent_too_early_is_found() {
         turn("timer", "c1-1");
-        books.append("copies", TIMER_KEY, TIME.minusMillis(1));
+        journal.append("copies", TIMER_KEY, TIME.minusMillis(1));
 
         assertThat(violations()).containsExactly("effect: " + TIMER + " has taken effect too early, at revision 1");
     }
@@ -102,7 +102,7 @@ class EffectsTest {
     @Test
     void an_effect_that_a_client_knew_too_early_is_found_although_its_time_is_right() {
         turn("timer", "c1-1");
-        books.append("copies", TIMER_KEY, TIME);
+        journal.append("copies", TIMER_KEY, TIME);
         known.add("gadget/copies", 3, TIME.minusMillis(1));
 
         assertThat(violations()).containsExactly("effect: " + TIMER + " has taken effect too early, at revision 1");
@@ -120,7 +120,7 @@ class EffectsTest {
     void an_effect_of_a_command_that_was_cancelled_in_time_is_found() {
         turn("timer", "c1-1");
         turn("timer", "c1-2");
-        books.append("copies", TIMER_KEY, TIME);
+        journal.append("copies", TIMER_KEY, TIME);
         known.add("gadget/timer", 2, TIME.minus(NOTICE));
         assertThat(violations()).isEmpty();
 
@@ -132,15 +132,15 @@ class EffectsTest {
     }
 
     private void turn(String id, String key) {
-        books.append(id, key, TIME.minusSeconds(10));
+        journal.append(id, key, TIME.minusSeconds(10));
     }
 
     private List<String> violations() {
         var scheduled = new ScheduledEffects(known, NOTICE);
-        var effects = Effects.of(List.of(new Gadget()), List.of(new Copier()), books, scheduled, type -> true);
+        var effects = Effects.of(List.of(new Gadget()), List.of(new Copier()), journal, scheduled, type -> true);
         var history = new History();
         history.command("client", "gadget", "a", "Turn", "c9-9").refused();
-        return Judge.of().with(effects).judge(history, books).sentences();
+        return Judge.of().with(effects).judge(history, journal).sentences();
     }
 
     /** Turns another gadget for each turn. */
@@ -165,7 +165,7 @@ class EffectsTest {
     }
 
     /** A journal of gadgets. */
-    private static final class Books implements Journal {
+    private static final class InMemoryJournal implements Journal {
         private final Map<String, CommandPipeline<?, ?>> gadgets = new TreeMap<>();
         private final Map<String, List<EventRecord>> events = new TreeMap<>();
 

@@ -3,7 +3,7 @@ package dev.parvi.testkit.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.testkit.drill.DrillLog.Happening;
+import dev.parvi.testkit.drill.DrillLog.LogEntry;
 import dev.parvi.testkit.drill.DrillResult.Sample;
 import dev.parvi.testkit.drill.DrillResult.Stall;
 import dev.parvi.testkit.history.Verdict;
@@ -135,12 +135,12 @@ class ReportTest {
         return builder.happened().build();
     }
 
-    private static Happening fault(int second, String notation) {
-        return new Happening(Duration.ofSeconds(second), notation, true, "");
+    private static LogEntry fault(int second, String notation) {
+        return new LogEntry(Duration.ofSeconds(second), notation, true, "");
     }
 
-    private static Happening note(int second, String node, String text) {
-        return new Happening(Duration.ofSeconds(second), text, false, node);
+    private static LogEntry note(int second, String node, String text) {
+        return new LogEntry(Duration.ofSeconds(second), text, false, node);
     }
 
     private static Document xml(String text) throws Exception {
@@ -155,7 +155,7 @@ class ReportTest {
         private boolean holds = true;
         private final List<String> failures = new ArrayList<>();
         private final List<String> skipped = new ArrayList<>();
-        private final List<Happening> happenings = new ArrayList<>();
+        private final List<LogEntry> entries = new ArrayList<>();
         private final List<Sample> samples = new ArrayList<>();
         private final List<Stall> stalls = new ArrayList<>();
 
@@ -180,7 +180,7 @@ class ReportTest {
         }
 
         Builder happened() {
-            happenings.addAll(List.of(
+            entries.addAll(List.of(
                     fault(5, "kill A"),
                     note(9, "", NASTY),
                     fault(10, "restart A"),
@@ -218,7 +218,7 @@ class ReportTest {
                     skipped,
                     List.of(),
                     0,
-                    happenings,
+                    entries,
                     samples,
                     stalls,
                     Duration.ofSeconds(2),

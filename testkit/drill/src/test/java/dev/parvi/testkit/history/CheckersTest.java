@@ -9,7 +9,7 @@ import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.history.Operation.End;
 import dev.parvi.testkit.history.Operation.Kind;
 import dev.parvi.testkit.history.Script.Seen;
-import dev.parvi.testkit.history.Script.Told;
+import dev.parvi.testkit.history.Script.Recorded;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -46,7 +46,7 @@ class CheckersTest {
 
     @Test
     void an_acknowledged_command_without_events_is_lost() {
-        script.books.of(A).remove(4L);
+        script.journal.of(A).remove(4L);
 
         found(
                 "lost",
@@ -56,28 +56,28 @@ class CheckersTest {
 
     @Test
     void an_acknowledged_revision_of_another_command_is_lost() {
-        change(2, told -> told.withRevision(1));
+        change(2, recorded -> recorded.withRevision(1));
 
         found("lost", "Add k3-6 of c on ledger/a", "at revision 1, where the journal has the key k1-5");
     }
 
     @Test
     void an_acknowledgement_in_the_middle_of_a_command_is_lost() {
-        change(2, told -> told.withRevision(2));
+        change(2, recorded -> recorded.withRevision(2));
 
         found("lost", "at revision 2, where the journal has no outcome");
     }
 
     @Test
     void a_different_reply_is_detected() {
-        change(0, told -> told.withReply(ByteString.copyFromUtf8("other")));
+        change(0, recorded -> recorded.withReply(ByteString.copyFromUtf8("other")));
 
         found("lost", "Add k1-5", "at revision 1 with the reply", "where the journal has the reply");
     }
 
     @Test
     void a_different_method_is_detected() {
-        change(0, told -> told.withMethod("Take"));
+        change(0, recorded -> recorded.withMethod("Take"));
 
         found("lost", "Take k1-5", "at revision 1, where the journal has the method Add");
     }
@@ -91,7 +91,7 @@ class CheckersTest {
 
     @Test
     void a_revision_acknowledged_to_two_keys_is_detected() {
-        change(2, told -> told.withRevision(3));
+        change(2, recorded -> recorded.withRevision(3));
 
         found("twice", "ledger/a revision 3 was acknowledged to Split k2-4", "and to Add k3-6");
     }
@@ -102,13 +102,13 @@ class CheckersTest {
         history.command("c", "ledger", "a", "Add", "").acknowledged(1, false);
         history.command("d", "ledger", "a", "Add", "").acknowledged(1, false);
 
-        assertThat(Judge.of(new Ledger()).judge(history, script.books).violationsOf("twice"))
+        assertThat(Judge.of(new Ledger()).judge(history, script.journal).violationsOf("twice"))
                 .isEqualTo(1);
     }
 
     @Test
     void a_command_stored_before_an_earlier_one_is_detected() {
-        change(0, told -> told.withTimes(8_000, 9_000));
+        change(0, recorded -> recorded.withTimes(8_000, 9_000));
 
         found(
                 "order",
@@ -118,8 +118,8 @@ class CheckersTest {
 
     @Test
     void concurrent_commands_can_have_any_order() {
-        change(0, told -> told.withTimes(5_500, 9_000));
-        change(1, told -> told.withTimes(5_800, 6_200));
+        change(0, recorded -> recorded.withTimes(5_500, 9_000));
+        change(1, recorded -> recorded.withTimes(5_800, 6_200));
 
         assertThat(script.verdict().violations())
                 .allSatisfy((checker, count) -> assertThat(count).isZero());
@@ -143,20 +143,20 @@ class CheckersTest {
 
     @Test
     void a_key_that_is_stored_twice_is_detected() {
-        var again = script.books.event(A, 1);
+        var again = script.journal.event(A, 1);
         var outcome = again.getOutcome().toBuilder().setRevision(5);
-        script.books.append(A, List.of(again.toBuilder().setOutcome(outcome).build()));
+        script.journal.append(A, List.of(again.toBuilder().setOutcome(outcome).build()));
 
         found("once", "ledger/a revision 5 has the key k1-5 of revision 1");
         assertThat(script.verdict().violationsOf("replay"))
-                .as("the pipeline knows the key too")
+                .as("the pipeline also detects the repeated key")
                 .isEqualTo(1);
     }
 
     @Test
     void a_key_that_was_acknowledged_twice_is_detected() {
         script.send("a", "Add", "k3-6", 6_500, 7_000, 0);
-        change(3, told -> told.withRevision(1));
+        change(3, recorded -> recorded.withRevision(1));
 
         found("once", "Add k3-6", "was acknowledged at revision 4, and Add k3-6", "at revision 1");
     }
@@ -164,23 +164,23 @@ class CheckersTest {
     @Test
     void a_key_with_two_replies_is_detected() {
         script.send("a", "Add", "k3-6", 6_500, 7_000, 0);
-        change(3, told -> told.withReply(ByteString.copyFromUtf8("other")));
+        change(3, recorded -> recorded.withReply(ByteString.copyFromUtf8("other")));
 
         found("once", "Add k3-6", "got different replies for revision 4");
     }
 
     @Test
     void a_rejected_command_that_is_stored_is_detected() {
-        change(1, told -> told.withEnd(End.REFUSED));
+        change(1, recorded -> recorded.withEnd(End.REFUSED));
 
-        found("once", "ledger/a revision 3 is of Split k2-4", "of which nothing was to be stored");
+        found("once", "ledger/a revision 3 belongs to Split k2-4", "which must not be stored");
     }
 
     @Test
     void a_rejected_command_may_be_stored_after_an_attempt_without_a_response() {
-        var refused = script.told.get(1).withEnd(End.REFUSED);
-        script.told.set(
-                1, new Told(refused.kind(), "a", "Split", "k2-4", 3_000, 4_000, End.REFUSED, 0, refused.reply(), 1));
+        var refused = script.recorded.get(1).withEnd(End.REFUSED);
+        script.recorded.set(
+                1, new Recorded(refused.kind(), "a", "Split", "k2-4", 3_000, 4_000, End.REFUSED, 0, refused.reply(), 1));
 
         assertThat(script.verdict().holds()).isTrue();
     }
@@ -195,7 +195,7 @@ class CheckersTest {
     @Test
     void a_command_stored_by_another_entity_is_detected() {
         script.send("b", "Add", "k9-1", 1_000, 2_000, 0);
-        change(3, told -> told.at("a"));
+        change(3, recorded -> recorded.at("a"));
 
         found("wrong entity", "ledger/b revision 1 has the key k9-1, which was sent to ledger/a");
     }
@@ -209,7 +209,7 @@ class CheckersTest {
 
     @Test
     void commands_of_unrecorded_clients_are_counted() {
-        script.told.remove(1);
+        script.recorded.remove(1);
 
         assertThat(script.verdict().holds()).isTrue();
         assertThat(script.verdict().counts().unrecorded()).isEqualTo(1);
@@ -219,14 +219,14 @@ class CheckersTest {
     void a_stream_with_a_gap_is_detected() {
         script.seen.add(new Seen("a", 1, List.of(1L, 3L, 4L), List.of("", "", ""), true));
 
-        found("stream", "the stream of ledger/a to r showed revision 3, expected was 2");
+        found("stream", "the stream of ledger/a to r showed revision 3, expected 2");
     }
 
     @Test
     void a_stream_that_repeats_an_event_is_detected() {
         script.seen.add(new Seen("a", 1, List.of(1L, 2L, 2L, 3L, 4L), List.of("", "", "", "", ""), true));
 
-        found("stream", "the stream of ledger/a to r showed revision 2, expected was 3");
+        found("stream", "the stream of ledger/a to r showed revision 2, expected 3");
     }
 
     @Test
@@ -235,7 +235,7 @@ class CheckersTest {
         script.seen.add(new Seen("a", 3, List.of(3L), List.of(""), true));
         script.seen.add(new Seen("a", 3, List.of(3L), List.of(""), false));
 
-        found("stream", "showed revision 2, expected was 1");
+        found("stream", "showed revision 2, expected 1");
         found("stream", "ended before revision 4, the journal ends at 4");
         assertThat(script.verdict().violationsOf("stream")).isEqualTo(2);
     }
@@ -251,8 +251,8 @@ class CheckersTest {
 
     @Test
     void a_command_without_a_known_outcome_is_detected() {
-        change(0, told -> told.withEnd(End.UNDECIDED));
-        change(1, told -> told.withEnd(End.OPEN));
+        change(0, recorded -> recorded.withEnd(End.UNDECIDED));
+        change(1, recorded -> recorded.withEnd(End.OPEN));
 
         found("undecided", "unknown outcome of Add k1-5 of c on ledger/a (0.000001 s to 0.000002 s)");
         found("undecided", "unknown outcome of Split k2-4 of c on ledger/a (begun at 0.000003 s)");
@@ -262,22 +262,22 @@ class CheckersTest {
     void an_event_that_cannot_be_applied_is_detected() {
         script.send("b", "Add", "k9-12", 1_000, 2_000, 0);
         var cursed = Ledger.cursed(13).toByteString();
-        var event = script.books.event("ledger/b", 1).toBuilder().setPayload(cursed);
-        script.books.of("ledger/b").put(1L, event.build());
+        var event = script.journal.event("ledger/b", 1).toBuilder().setPayload(cursed);
+        script.journal.of("ledger/b").put(1L, event.build());
 
         found("replay", "ledger/b: event 1 could not be applied: java.lang.IllegalStateException: cursed");
     }
 
     @Test
     void a_missing_event_is_detected() {
-        script.books.of(A).remove(2L);
+        script.journal.of(A).remove(2L);
 
         found("replay", "the record of ledger/a at revision 2 is missing");
     }
 
     @Test
     void missing_first_events_are_detected() {
-        script.books.of(A).remove(1L);
+        script.journal.of(A).remove(1L);
 
         found("replay", "ledger/a: event 2 follows event 0");
     }
@@ -294,11 +294,11 @@ class CheckersTest {
         script.send("a", EntityType.DELETION, "k4-0", 7_000, 8_000, 0);
         script.seen.add(new Seen("a", 2, List.of(2L, 5L), List.of("", "k4-0"), true));
         for (var removed = 1L; removed <= 4; removed++) {
-            script.books.of(A).remove(removed);
+            script.journal.of(A).remove(removed);
             assertThat(script.verdict().sentences()).isEmpty();
             assertThat(script.verdict().counts().deleted()).isEqualTo(1);
         }
-        script.books.of(A).remove(5L);
+        script.journal.of(A).remove(5L);
         found("lost", EntityType.DELETION + " k4-0", "was acknowledged at revision 5, the journal ends at 0");
     }
 
@@ -325,7 +325,7 @@ class CheckersTest {
             }
         };
 
-        var verdict = Judge.of(new Ledger()).with(mine).judge(script.history(), script.books);
+        var verdict = Judge.of(new Ledger()).with(mine).judge(script.history(), script.journal);
         assertThat(verdict.sentences()).containsExactly("mine: ledger/a grew");
     }
 
@@ -336,12 +336,12 @@ class CheckersTest {
                         assertThat(sentence).startsWith(checker + ": ").contains(parts));
     }
 
-    private void change(int index, UnaryOperator<Told> change) {
-        script.told.set(index, change.apply(script.told.get(index)));
+    private void change(int index, UnaryOperator<Recorded> change) {
+        script.recorded.set(index, change.apply(script.recorded.get(index)));
     }
 
     private void store(long revision, UnaryOperator<EventRecord.Builder> change) {
-        var event = script.books.event(A, revision).toBuilder();
-        script.books.of(A).put(revision, change.apply(event).build());
+        var event = script.journal.event(A, revision).toBuilder();
+        script.journal.of(A).put(revision, change.apply(event).build());
     }
 }

@@ -37,14 +37,14 @@ final class JudgeThroughput {
             history.command("c", "ledger", "e" + n % entities, "Add", "c-" + n)
                     .acknowledged(revision, reply(revision), false);
         }
-        say("written", began);
+        print("written", began);
         System.out.printf(Locale.ROOT, "%.0f bytes an operation%n", (usedBytes() - before) / (double) operations);
         began = System.nanoTime();
         System.out.println(Judge.of(new Ledger()).judge(history, this::read));
-        say("judged", began);
+        print("judged", began);
     }
 
-    private void say(String what, long began) {
+    private void print(String what, long began) {
         System.out.printf(Locale.ROOT, "%s in %.1f s%n", what, (System.nanoTime() - began) / 1e9);
     }
 

@@ -14,7 +14,7 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityTest {
-    private static final long PLENTY = 1_000_000;
+    private static final long STEPS_MAX = 1_000_000;
 
     @Test
     void a_read_during_a_write_may_return_either_value() {
@@ -98,18 +98,18 @@ class LinearizabilityTest {
     @Test
     void hundreds_of_operations_need_few_steps() {
         var correct = correct(new Random(7), 300, 8);
-        var result = Linearizability.search(correct, 0, PLENTY);
+        var result = Linearizability.search(correct, 0, STEPS_MAX);
         assertThat(result.holds()).isTrue();
-        assertThat(result.steps()).isLessThan(PLENTY / 10);
+        assertThat(result.steps()).isLessThan(STEPS_MAX / 10);
 
         correct.add(Observation.read("z", 99, 29_000, 29_001));
-        assertThat(Linearizability.search(correct, 0, PLENTY).answer()).isEqualTo(Answer.NOT_LINEARIZABLE);
+        assertThat(Linearizability.search(correct, 0, STEPS_MAX).answer()).isEqualTo(Answer.NOT_LINEARIZABLE);
     }
 
     @Property(tries = 500)
     void the_operations_of_a_register_are_linearizable(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int operations) {
-        assertThat(Linearizability.search(correct(new Random(seed), operations, 4), 0, PLENTY)
+        assertThat(Linearizability.search(correct(new Random(seed), operations, 4), 0, STEPS_MAX)
                         .holds())
                 .isTrue();
     }
@@ -119,13 +119,13 @@ class LinearizabilityTest {
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 7) int operations) {
         var observed = arbitrary(new Random(seed), operations);
 
-        assertThat(Linearizability.search(observed, 0, PLENTY).answer())
+        assertThat(Linearizability.search(observed, 0, STEPS_MAX).answer())
                 .as("%s", observed)
                 .isEqualTo(anyOrder(observed, 0) ? Answer.LINEARIZABLE : Answer.NOT_LINEARIZABLE);
     }
 
     private static Linearizability.Result search(Observation... operations) {
-        return Linearizability.search(List.of(operations), 0, PLENTY);
+        return Linearizability.search(List.of(operations), 0, STEPS_MAX);
     }
 
     /**

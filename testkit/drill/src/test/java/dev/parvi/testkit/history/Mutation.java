@@ -7,7 +7,7 @@ import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.history.Operation.End;
 import dev.parvi.testkit.history.Operation.Kind;
 import dev.parvi.testkit.history.Script.Seen;
-import dev.parvi.testkit.history.Script.Told;
+import dev.parvi.testkit.history.Script.Recorded;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,10 +21,10 @@ enum Mutation {
     A_COMMAND_IS_NOT_STORED("lost") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(script, random, line -> line.isAcknowledged() && isThere(script, line));
-            if (told < 0) return false;
-            var line = script.told.get(told);
-            var own = script.books.of(line.entity());
+            var recorded = pick(script, random, line -> line.isAcknowledged() && isThere(script, line));
+            if (recorded < 0) return false;
+            var line = script.recorded.get(recorded);
+            var own = script.journal.of(line.entity());
             if (own.firstKey() < line.revision() - 1) dropAndClose(script, line);
             else own.tailMap(line.revision(), true).clear();
             return true;
@@ -33,21 +33,21 @@ enum Mutation {
     A_REVISION_IS_TOLD_TWICE("twice") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(script, random, Told::isAcknowledged);
-            if (told < 0) return false;
-            var line = script.told.get(told);
+            var recorded = pick(script, random, Recorded::isAcknowledged);
+            if (recorded < 0) return false;
+            var line = script.recorded.get(recorded);
             var other = pick(script, random, each -> each.isAcknowledged() && isOther(each, line));
             if (other < 0) return false;
-            script.told.set(told, line.withRevision(script.told.get(other).revision()));
+            script.recorded.set(recorded, line.withRevision(script.recorded.get(other).revision()));
             return true;
         }
     },
     A_COMMAND_IS_STORED_BELOW_AN_EARLIER_ONE("order") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(script, random, line -> line.isAcknowledged() && isAlone(script, line));
-            if (told < 0) return false;
-            var line = script.told.get(told);
+            var recorded = pick(script, random, line -> line.isAcknowledged() && isAlone(script, line));
+            if (recorded < 0) return false;
+            var line = script.recorded.get(recorded);
             var later = pick(
                     script,
                     random,
@@ -56,58 +56,58 @@ enum Mutation {
                             && each.begun() > line.ended()
                             && isAlone(script, each));
             if (later < 0) return false;
-            var other = script.told.get(later);
-            script.told.set(told, line.withTimes(other.begun(), other.ended()));
-            script.told.set(later, other.withTimes(line.begun(), line.ended()));
+            var other = script.recorded.get(later);
+            script.recorded.set(recorded, line.withTimes(other.begun(), other.ended()));
+            script.recorded.set(later, other.withTimes(line.begun(), line.ended()));
             return true;
         }
     },
     A_CONFIRMED_QUERY_IS_STALE("order") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(script, random, line -> line.kind() == Kind.CONFIRMED_QUERY);
-            if (told < 0) return false;
-            var line = script.told.get(told);
+            var recorded = pick(script, random, line -> line.kind() == Kind.CONFIRMED_QUERY);
+            if (recorded < 0) return false;
+            var line = script.recorded.get(recorded);
             var before = pick(
                     script,
                     random,
                     each -> each.isAcknowledged() && each.id().equals(line.id()) && each.ended() < line.begun());
             if (before < 0) return false;
-            script.told.set(told, line.withRevision(script.told.get(before).revision() - 1));
+            script.recorded.set(recorded, line.withRevision(script.recorded.get(before).revision() - 1));
             return true;
         }
     },
     A_QUERY_SHOWS_WHAT_IS_NOT_THERE("lost") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(script, random, line -> line.end() == End.ANSWERED);
-            if (told < 0) return false;
-            var line = script.told.get(told);
-            script.told.set(told, line.withRevision(script.books.head(line.entity()) + 1 + random.nextInt(3)));
+            var recorded = pick(script, random, line -> line.end() == End.ANSWERED);
+            if (recorded < 0) return false;
+            var line = script.recorded.get(recorded);
+            script.recorded.set(recorded, line.withRevision(script.journal.head(line.entity()) + 1 + random.nextInt(3)));
             return true;
         }
     },
     A_COMMAND_IS_STORED_TWICE("once") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(script, random, line -> line.isAcknowledged() && isThere(script, line));
-            if (told < 0 || isDeleted(script, script.told.get(told).entity())) return false;
-            var line = script.told.get(told);
-            var again = script.books.event(line.entity(), line.revision()).toBuilder();
-            again.getOutcomeBuilder().setRevision(script.books.head(line.entity()) + 1);
-            script.books.append(line.entity(), List.of(again.build()));
+            var recorded = pick(script, random, line -> line.isAcknowledged() && isThere(script, line));
+            if (recorded < 0 || isDeleted(script, script.recorded.get(recorded).entity())) return false;
+            var line = script.recorded.get(recorded);
+            var again = script.journal.event(line.entity(), line.revision()).toBuilder();
+            again.getOutcomeBuilder().setRevision(script.journal.head(line.entity()) + 1);
+            script.journal.append(line.entity(), List.of(again.build()));
             return true;
         }
     },
     A_RETRY_IS_TOLD_ANOTHER_REPLY("once") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(script, random, line -> line.isAcknowledged() && !isAlone(script, line));
-            if (told < 0) return false;
-            script.told.set(told, script.told.get(told).withReply(ByteString.copyFromUtf8("other")));
-            return script.told.stream()
+            var recorded = pick(script, random, line -> line.isAcknowledged() && !isAlone(script, line));
+            if (recorded < 0) return false;
+            script.recorded.set(recorded, script.recorded.get(recorded).withReply(ByteString.copyFromUtf8("other")));
+            return script.recorded.stream()
                             .filter(line -> line.isAcknowledged()
-                                    && line.key().equals(script.told.get(told).key()))
+                                    && line.key().equals(script.recorded.get(recorded).key()))
                             .count()
                     > 1;
         }
@@ -115,39 +115,39 @@ enum Mutation {
     A_REPLY_IS_NOT_THE_STORED_ONE("lost") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(script, random, line -> line.isAcknowledged() && isThere(script, line));
-            if (told < 0) return false;
-            script.told.set(told, script.told.get(told).withReply(ByteString.copyFromUtf8("other")));
+            var recorded = pick(script, random, line -> line.isAcknowledged() && isThere(script, line));
+            if (recorded < 0) return false;
+            script.recorded.set(recorded, script.recorded.get(recorded).withReply(ByteString.copyFromUtf8("other")));
             return true;
         }
     },
     A_REFUSED_COMMAND_IS_STORED("once") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(
+            var recorded = pick(
                     script, random, line -> line.isAcknowledged() && isThere(script, line) && isAlone(script, line));
-            if (told < 0) return false;
-            script.told.set(told, script.told.get(told).withEnd(End.REFUSED));
+            if (recorded < 0) return false;
+            script.recorded.set(recorded, script.recorded.get(recorded).withEnd(End.REFUSED));
             return true;
         }
     },
     A_COMMAND_GOES_ASTRAY("wrong entity") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(
+            var recorded = pick(
                     script, random, line -> line.isAcknowledged() && isThere(script, line) && isAlone(script, line));
-            if (told < 0) return false;
-            var line = script.told.get(told);
-            script.told.set(told, line.at(line.id().equals("e0") ? "e1" : "e0"));
+            if (recorded < 0) return false;
+            var line = script.recorded.get(recorded);
+            script.recorded.set(recorded, line.at(line.id().equals("e0") ? "e1" : "e0"));
             return true;
         }
     },
     NOBODY_KNOWS_THE_OUTCOME("undecided") {
         @Override
         boolean changes(Script script, Random random) {
-            var told = pick(script, random, line -> line.kind() == Kind.COMMAND);
-            if (told < 0) return false;
-            script.told.set(told, script.told.get(told).withEnd(random.nextBoolean() ? End.OPEN : End.UNDECIDED));
+            var recorded = pick(script, random, line -> line.kind() == Kind.COMMAND);
+            if (recorded < 0) return false;
+            script.recorded.set(recorded, script.recorded.get(recorded).withEnd(random.nextBoolean() ? End.OPEN : End.UNDECIDED));
             return true;
         }
     },
@@ -214,8 +214,8 @@ enum Mutation {
     AN_EVENT_IS_MISSING("replay") {
         @Override
         boolean changes(Script script, Random random) {
-            for (var entity : script.books.events.keySet()) {
-                var own = script.books.of(entity);
+            for (var entity : script.journal.events.keySet()) {
+                var own = script.journal.of(entity);
                 if (own.size() < 2 || isDeleted(script, entity)) continue;
                 own.remove(1 + (long) random.nextInt(own.size() - 1));
                 return true;
@@ -238,10 +238,10 @@ enum Mutation {
     /** Applies the fault. Returns false if the history has nothing to change; it may be modified nevertheless. */
     abstract boolean changes(Script script, Random random);
 
-    private static int pick(Script script, Random random, Predicate<Told> wanted) {
+    private static int pick(Script script, Random random, Predicate<Recorded> wanted) {
         var all = new ArrayList<Integer>();
-        for (var index = 0; index < script.told.size(); index++)
-            if (wanted.test(script.told.get(index))) all.add(index);
+        for (var index = 0; index < script.recorded.size(); index++)
+            if (wanted.test(script.recorded.get(index))) all.add(index);
         return all.isEmpty() ? -1 : all.get(random.nextInt(all.size()));
     }
 
@@ -253,42 +253,42 @@ enum Mutation {
     }
 
     private static boolean store(Script script, Random random, Function<EventRecord.Builder, EventRecord> change) {
-        for (var entity : script.books.events.keySet()) {
-            var own = script.books.of(entity);
+        for (var entity : script.journal.events.keySet()) {
+            var own = script.journal.of(entity);
             if (own.isEmpty() || isDeleted(script, entity)) continue;
             var revision = 1 + (long) random.nextInt(own.size());
-            own.put(revision, change.apply(script.books.event(entity, revision).toBuilder()));
+            own.put(revision, change.apply(script.journal.event(entity, revision).toBuilder()));
             return true;
         }
         return false;
     }
 
     /** Removes the events of one command and closes the gap. */
-    private static void dropAndClose(Script script, Told line) {
-        var own = script.books.of(line.entity());
+    private static void dropAndClose(Script script, Recorded line) {
+        var own = script.journal.of(line.entity());
         var events = line.method().equals("Split") ? 2 : 1;
         var tail = List.copyOf(own.tailMap(line.revision(), false).values());
         own.tailMap(line.revision() - events, false).clear();
-        script.books.append(line.entity(), tail);
+        script.journal.append(line.entity(), tail);
     }
 
-    private static boolean isOther(Told line, Told than) {
+    private static boolean isOther(Recorded line, Recorded than) {
         return line.id().equals(than.id()) && !line.key().equals(than.key());
     }
 
-    private static boolean isAlone(Script script, Told line) {
-        return script.told.stream()
+    private static boolean isAlone(Script script, Recorded line) {
+        return script.recorded.stream()
                         .filter(each -> each.key().equals(line.key()))
                         .count()
                 == 1;
     }
 
-    private static boolean isThere(Script script, Told line) {
-        return script.books.of(line.entity()).containsKey(line.revision());
+    private static boolean isThere(Script script, Recorded line) {
+        return script.journal.of(line.entity()).containsKey(line.revision());
     }
 
     private static boolean isDeleted(Script script, String entity) {
-        var own = script.books.of(entity);
+        var own = script.journal.of(entity);
         return !own.isEmpty() && CommandPipeline.isTombstone(own.lastEntry().getValue());
     }
 }

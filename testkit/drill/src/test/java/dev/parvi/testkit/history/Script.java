@@ -31,12 +31,12 @@ final class Script {
     private static final Instant TIME = Instant.ofEpochMilli(1_700_000_000_000L);
     private static final Limits LIMITS = new Limits(128, Duration.ofHours(24));
 
-    final List<Told> told = new ArrayList<>();
+    final List<Recorded> recorded = new ArrayList<>();
     final List<Seen> seen = new ArrayList<>();
-    final Books books = new Books();
+    final InMemoryJournal journal = new InMemoryJournal();
     private final Map<String, CommandPipeline<LedgerState, LedgerEvent>> ledgers = new TreeMap<>();
 
-    record Told(
+    record Recorded(
             Kind kind,
             String id,
             String method,
@@ -47,28 +47,28 @@ final class Script {
             long revision,
             ByteString reply,
             int unanswered) {
-        Told at(String other) {
-            return new Told(kind, other, method, key, begun, ended, end, revision, reply, unanswered);
+        Recorded at(String other) {
+            return new Recorded(kind, other, method, key, begun, ended, end, revision, reply, unanswered);
         }
 
-        Told withRevision(long other) {
-            return new Told(kind, id, method, key, begun, ended, end, other, reply, unanswered);
+        Recorded withRevision(long other) {
+            return new Recorded(kind, id, method, key, begun, ended, end, other, reply, unanswered);
         }
 
-        Told withReply(ByteString other) {
-            return new Told(kind, id, method, key, begun, ended, end, revision, other, unanswered);
+        Recorded withReply(ByteString other) {
+            return new Recorded(kind, id, method, key, begun, ended, end, revision, other, unanswered);
         }
 
-        Told withMethod(String other) {
-            return new Told(kind, id, other, key, begun, ended, end, revision, reply, unanswered);
+        Recorded withMethod(String other) {
+            return new Recorded(kind, id, other, key, begun, ended, end, revision, reply, unanswered);
         }
 
-        Told withEnd(End other) {
-            return new Told(kind, id, method, key, begun, ended, other, revision, reply, 0);
+        Recorded withEnd(End other) {
+            return new Recorded(kind, id, method, key, begun, ended, other, revision, reply, 0);
         }
 
-        Told withTimes(long newBegun, long newEnded) {
-            return new Told(kind, id, method, key, newBegun, newEnded, end, revision, reply, unanswered);
+        Recorded withTimes(long newBegun, long newEnded) {
+            return new Recorded(kind, id, method, key, newBegun, newEnded, end, revision, reply, unanswered);
         }
 
         String entity() {
@@ -87,12 +87,12 @@ final class Script {
         var script = new Script();
         for (var step = 1; step <= steps; step++) script.step(random, step);
         for (var id = 0; id < 3; id++) script.watch(random, "e" + id);
-        for (var entity : script.books.events.keySet()) script.removeBeforeTombstone(random, entity);
+        for (var entity : script.journal.events.keySet()) script.removeBeforeTombstone(random, entity);
         return script;
     }
 
     Verdict verdict() {
-        return Judge.of(Script::requestOf, new Ledger()).judge(history(), books);
+        return Judge.of(Script::requestOf, new Ledger()).judge(history(), journal);
     }
 
     /** Executes the command and returns its outcome to the client, which waits between the two times. */
@@ -112,7 +112,7 @@ final class Script {
                 "somebody",
                 "");
         var outcome = ledger(id).decide(command, TIME.plusMillis(ended)).fold(answer -> answer.outcome(), append -> {
-            books.append("ledger/" + id, append.events());
+            journal.append("ledger/" + id, append.events());
             return append.outcome();
         });
         var end = outcome.fold(c -> End.ACKNOWLEDGED, r -> End.REFUSED, n -> End.REFUSED, u -> End.UNDECIDED);
@@ -120,12 +120,12 @@ final class Script {
         var reply = outcome.fold(c -> c.reply().toByteString(), r -> ByteString.EMPTY, n -> ByteString.EMPTY, u -> {
             throw new AssertionError(u);
         });
-        told.add(new Told(Kind.COMMAND, id, method, key, begun, ended, end, revision, reply, unanswered));
+        recorded.add(new Recorded(Kind.COMMAND, id, method, key, begun, ended, end, revision, reply, unanswered));
         return outcome;
     }
 
     void ask(Kind kind, String id, long revision, long begun, long ended) {
-        told.add(new Told(kind, id, "Read", "", begun, ended, End.ANSWERED, revision, ByteString.EMPTY, 0));
+        recorded.add(new Recorded(kind, id, "Read", "", begun, ended, End.ANSWERED, revision, ByteString.EMPTY, 0));
     }
 
     long revision(String id) {
@@ -137,15 +137,15 @@ final class Script {
         var history = new History(now::get);
         record Moment(long time, boolean isEnd, int index) {}
         var moments = new ArrayList<Moment>();
-        for (var index = 0; index < told.size(); index++) {
-            moments.add(new Moment(told.get(index).begun(), false, index));
-            moments.add(new Moment(told.get(index).ended(), true, index));
+        for (var index = 0; index < recorded.size(); index++) {
+            moments.add(new Moment(recorded.get(index).begun(), false, index));
+            moments.add(new Moment(recorded.get(index).ended(), true, index));
         }
         moments.sort(Comparator.comparingLong(Moment::time).thenComparing(Moment::isEnd));
-        var operations = new Operation[told.size()];
+        var operations = new Operation[recorded.size()];
         for (var moment : moments) {
             now.set(moment.time());
-            var line = told.get(moment.index());
+            var line = recorded.get(moment.index());
             if (moment.isEnd()) end(operations[moment.index()], line);
             else operations[moment.index()] = begin(history, line);
         }
@@ -186,26 +186,26 @@ final class Script {
     }
 
     private void watch(Random random, String id) {
-        var head = books.head("ledger/" + id);
+        var head = journal.head("ledger/" + id);
         var first = 1 + random.nextInt((int) head + 1);
         var last = random.nextBoolean() ? head : first - 1 + random.nextInt((int) head - first + 2);
         var revisions = new ArrayList<Long>();
         var keys = new ArrayList<String>();
         for (var revision = (long) first; revision <= last; revision++) {
             revisions.add(revision);
-            keys.add(books.event("ledger/" + id, revision).getOutcome().getIdempotencyKey());
+            keys.add(journal.event("ledger/" + id, revision).getOutcome().getIdempotencyKey());
         }
         seen.add(new Seen(id, first, revisions, keys, last == head));
     }
 
     private void removeBeforeTombstone(Random random, String entity) {
-        var own = books.of(entity);
+        var own = journal.of(entity);
         if (own.isEmpty() || !CommandPipeline.isTombstone(own.lastEntry().getValue())) return;
         var removed = random.nextInt(own.lastKey().intValue());
         own.headMap((long) removed, true).clear();
     }
 
-    private static Operation begin(History history, Told line) {
+    private static Operation begin(History history, Recorded line) {
         return switch (line.kind()) {
             case COMMAND -> history.command("c", "ledger", line.id(), line.method(), line.key());
             case QUERY -> history.query("c", "ledger", line.id(), line.method());
@@ -213,7 +213,7 @@ final class Script {
         };
     }
 
-    private static void end(Operation operation, Told line) {
+    private static void end(Operation operation, Recorded line) {
         for (var attempt = 0; attempt < line.unanswered(); attempt++) operation.unanswered();
         switch (line.end()) {
             case OPEN -> {}

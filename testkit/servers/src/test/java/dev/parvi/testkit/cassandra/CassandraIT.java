@@ -23,7 +23,7 @@ final class CassandraIT {
     private static final List<CassandraServers.Node> SEEN = new ArrayList<>();
 
     @BeforeEach
-    void nobodySawAnything() {
+    void clearSeenServers() {
         SEEN.clear();
     }
 

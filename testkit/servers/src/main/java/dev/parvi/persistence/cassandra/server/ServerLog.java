@@ -43,7 +43,7 @@ final class ServerLog {
                 """.replace("FILE", file.toString());
     }
 
-    boolean says(String text) {
+    boolean contains(String text) {
         return lines().stream().anyMatch(line -> line.contains(text));
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The process of one server, with its folder. It can be started again after its end. */
 final class ServerProcess {
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     /** The time limit of a start. If the process ends, the start fails at once. */
     private static final Duration START_MAX = Duration.ofMinutes(10);
 
@@ -91,7 +91,7 @@ final class ServerProcess {
 
     private void await(String text, String what) {
         long deadline = current().startedNanos + START_MAX.toNanos();
-        while (!current().log.says(text)) {
+        while (!current().log.contains(text)) {
             if (!isAlive())
                 throw new CassandraFailure("Node " + number + " of Cassandra ended with "
                         + current().process.exitValue() + " while starting: "
@@ -105,7 +105,7 @@ final class ServerProcess {
 
     private static void pause() {
         try {
-            Thread.sleep(LOOK_INTERVAL.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CassandraFailure("Interrupted while Cassandra was starting.");

@@ -180,7 +180,7 @@ public final class PostgresServer implements AutoCloseable {
         arguments.addAll(List.of(options));
         var end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            var said = logged().length();
+            var logOffset = logged().length();
             process = begun("postgres", arguments);
             while (isAlive()) {
                 try {
@@ -190,7 +190,7 @@ public final class PostgresServer implements AutoCloseable {
                     pauseUntil(end);
                 }
             }
-            var why = logged().substring(said);
+            var why = logged().substring(logOffset);
             if (!STILL_RUNNING.matcher(why).find()) throw new PostgresServerFailure(this + " ended at once: " + why);
             pauseUntil(end);
         }

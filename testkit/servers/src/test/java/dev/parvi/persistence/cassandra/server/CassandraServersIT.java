@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CassandraServersIT {
     private static final int SUPPORTED = 0x06;
     private static final long INTERRUPT = 1 << 1;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration SILENCE = Duration.ofSeconds(1);
 
     @TempDir
@@ -29,10 +29,10 @@ class CassandraServersIT {
     @Tag("long")
     @Test
     void one_server_can_be_frozen_killed_and_restarted() throws IOException {
-        var told = new ArrayList<String>();
-        try (var ring = CassandraServers.start(1, folder, told::add)) {
+        var progress = new ArrayList<String>();
+        try (var ring = CassandraServers.start(1, folder, progress::add)) {
             var node = ring.nodes().get(0);
-            assertThat(told).hasSize(2);
+            assertThat(progress).hasSize(2);
             assertThat(node.address()).isEqualTo(ring.contactPoint());
             assertThat(answerTo(node.address())).isEqualTo(SUPPORTED);
             assertThat(ignoredSignals(node) & INTERRUPT).isEqualTo(INTERRUPT);
@@ -76,14 +76,14 @@ class CassandraServersIT {
     }
 
     private static int answerTo(InetSocketAddress address) throws IOException {
-        return answerTo(address, PATIENCE);
+        return answerTo(address, TIMEOUT);
     }
 
-    /** Asks by hand, with an OPTIONS frame of protocol 4; returns the code of the answer. */
-    private static int answerTo(InetSocketAddress address, Duration patience) throws IOException {
+    /** Sends an OPTIONS frame of protocol 4 without a driver, and returns the opcode of the response. */
+    private static int answerTo(InetSocketAddress address, Duration timeout) throws IOException {
         try (var socket = new Socket()) {
-            socket.connect(address, (int) PATIENCE.toMillis());
-            socket.setSoTimeout((int) patience.toMillis());
+            socket.connect(address, (int) TIMEOUT.toMillis());
+            socket.setSoTimeout((int) timeout.toMillis());
             socket.getOutputStream().write(new byte[] {4, 0, 0, 0, 5, 0, 0, 0, 0});
             var head = new DataInputStream(socket.getInputStream()).readNBytes(9);
             return head.length == 9 ? head[4] : -1;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 class PostgresServerIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The request for TLS, which PostgreSQL accepts before authentication. */
     private static final byte[] ASK_FOR_TLS = {0, 0, 0, 8, 4, (byte) 0xd2, 0x16, 0x2f};
@@ -42,7 +42,7 @@ class PostgresServerIT {
             server.execute("CREATE TABLE kept AS SELECT 42 AS answer");
             var first = server.pid();
             assertThat(sessionOf(first))
-                    .as("the terminal's Ctrl-C is out of reach")
+                    .as("Ctrl-C in the terminal does not reach the server")
                     .isNotEqualTo(sessionOf(ProcessHandle.current().pid()));
             server.kill();
             assertThat(server.isAlive()).isFalse();
@@ -58,7 +58,7 @@ class PostgresServerIT {
             assertThatThrownBy(() -> answerOf(server, Duration.ofSeconds(1)))
                     .isInstanceOf(SocketTimeoutException.class);
             server.thaw();
-            assertThat(answerOf(server, PATIENCE)).isEqualTo('N');
+            assertThat(answerOf(server, TIMEOUT)).isEqualTo('N');
             assertThat(answer(server)).isEqualTo(42);
         }
     }
@@ -120,7 +120,7 @@ class PostgresServerIT {
             assertThat(folder).isNotEmptyDirectory();
             starter.destroyForcibly();
             // In a container whose first process does not reap, the server stays as a zombie, which has no command.
-            await().atMost(PATIENCE).until(() -> server.info().command().isEmpty() && !Files.exists(folder));
+            await().atMost(TIMEOUT).until(() -> server.info().command().isEmpty() && !Files.exists(folder));
         }
     }
 
@@ -139,9 +139,9 @@ class PostgresServerIT {
         }
     }
 
-    private static int answerOf(PostgresServer server, Duration patience) throws IOException {
+    private static int answerOf(PostgresServer server, Duration timeout) throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
-            socket.setSoTimeout((int) patience.toMillis());
+            socket.setSoTimeout((int) timeout.toMillis());
             socket.getOutputStream().write(ASK_FOR_TLS);
             return socket.getInputStream().read();
         }
@@ -154,7 +154,7 @@ class PostgresServerIT {
                 server.freeze();
                 System.out.println(server.pid());
                 System.out.println(server.passwordFile().getParent());
-                Thread.sleep(PATIENCE.toMillis());
+                Thread.sleep(TIMEOUT.toMillis());
             }
         }
     }

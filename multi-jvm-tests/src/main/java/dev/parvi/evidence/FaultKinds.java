@@ -8,20 +8,20 @@ import java.util.List;
 import picocli.CommandLine;
 
 /** Lists the faults that a drill can cause, from the output of {@code parvi drill --list}. */
-final class Mishaps {
-    private Mishaps() {}
+final class FaultKinds {
+    private FaultKinds() {}
 
-    static List<Mishap> all() {
+    static List<FaultKind> all() {
         var json = new StringWriter();
         new CommandLine(new DrillCommand()).setOut(new PrintWriter(json)).execute("--list", "--json");
         return DrillOutcome.parsed(json.toString()).getFieldsOrThrow("mishaps").getListValue().getValuesList().stream()
                 .map(Value::getStructValue)
-                .map(mishap -> new Mishap(
-                        mishap.getFieldsOrThrow("name").getStringValue(),
-                        mishap.getFieldsOrThrow("description").getStringValue(),
-                        (int) mishap.getFieldsOrThrow("nodesMin").getNumberValue(),
-                        mishap.getFieldsOrThrow("needsServer").getBoolValue(),
-                        mishap.getFieldsOrThrow("missing").getStringValue()))
+                .map(faultKind -> new FaultKind(
+                        faultKind.getFieldsOrThrow("name").getStringValue(),
+                        faultKind.getFieldsOrThrow("description").getStringValue(),
+                        (int) faultKind.getFieldsOrThrow("nodesMin").getNumberValue(),
+                        faultKind.getFieldsOrThrow("needsServer").getBoolValue(),
+                        faultKind.getFieldsOrThrow("missing").getStringValue()))
                 .toList();
     }
 
@@ -33,5 +33,5 @@ final class Mishaps {
      * @param needsServer whether the fault affects the server of a store
      * @param missing the requirements that this machine does not meet; empty if it meets all
      */
-    record Mishap(String name, String description, int nodesMin, boolean needsServer, String missing) {}
+    record FaultKind(String name, String description, int nodesMin, boolean needsServer, String missing) {}
 }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /**
  * A cluster of three nodes that fail one after the other. Each failure begins only after the cluster has recovered from the previous one.
  */
-final class Swarm implements AutoCloseable {
+final class MeasuredCluster implements AutoCloseable {
     private static final List<String> NAMES = List.of("A", "B", "C");
     private static final int KEYS = 40;
     /** The minimum number of entities on each node of a balanced cluster. */
@@ -28,26 +28,26 @@ final class Swarm implements AutoCloseable {
 
     private final TestCluster cluster;
 
-    private Swarm(TestCluster cluster) {
+    private MeasuredCluster(TestCluster cluster) {
         this.cluster = cluster;
     }
 
-    static Swarm start(Path folder, List<String> arguments) {
+    static MeasuredCluster start(Path folder, List<String> arguments) {
         return of(TestCluster.start(folder, NAMES.size(), arguments));
     }
 
     /** @param cluster a cluster of three nodes, which is closed together with this object */
-    static Swarm of(TestCluster cluster) {
-        var swarm = new Swarm(cluster);
-        swarm.settle();
-        return swarm;
+    static MeasuredCluster of(TestCluster cluster) {
+        var measuredCluster = new MeasuredCluster(cluster);
+        measuredCluster.settle();
+        return measuredCluster;
     }
 
     /**
      * Causes a failure of one node while clients write through the others. Measures the effects for some time, and then repairs the
      * cluster.
      */
-    Waits suffer(Failure failure, Duration lookOn) {
+    Waits measure(Failure failure, Duration observationTime) {
         var victim = byAge().get(failure.victimByAge());
         var others = NAMES.stream()
                 .filter(name -> !name.equals(victim))
@@ -57,7 +57,7 @@ final class Swarm implements AutoCloseable {
             spread();
             var fault = System.nanoTime();
             failure.of(victim).forEach(cluster::apply);
-            pause(lookOn.minusNanos(System.nanoTime() - fault));
+            pause(observationTime.minusNanos(System.nanoTime() - fault));
             return Waits.since(fault, load.answers());
         } finally {
             replace(victim);
@@ -87,12 +87,12 @@ final class Swarm implements AutoCloseable {
 
     /** Waits until each node reports all nodes as members. */
     private void settle() {
-        await("the cluster did not become whole again", Swarm::seesAll);
+        await("the cluster did not recover", MeasuredCluster::seesAll);
     }
 
     /** Waits until the active entities are balanced among the nodes, and then for a short pause. */
     private void spread() {
-        await("a node has got too few entities", Swarm::hasItsShare);
+        await("a node has too few entities", MeasuredCluster::hasItsShare);
         pause(CALM);
     }
 

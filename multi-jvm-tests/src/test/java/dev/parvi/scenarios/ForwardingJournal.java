@@ -6,10 +6,10 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.persistence.Persistence;
 
 /**
- * A node refuses to start with any journal but Parvi's, and names the reason. This one stands in for Parvi's and hands everything on to
- * the stock journal, which keeps its own settings, its replay filter included.
+ * Replaces Parvi's journal and forwards all messages to the stock journal, because a node refuses to start with any
+ * journal but Parvi's. The stock journal keeps its own settings, including its replay filter.
  */
-final class BehindTheBack extends AbstractActor {
+final class ForwardingJournal extends AbstractActor {
     private final ActorRef stock = Persistence.get(getContext().getSystem())
             .journalFor(StockJournal.PLUGIN + ".journal", ConfigFactory.empty());
 

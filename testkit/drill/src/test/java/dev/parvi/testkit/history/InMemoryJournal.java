@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** A journal with arbitrary content. Events before the first one of an entity count as deleted on purpose. */
-final class Books implements Journal {
+final class InMemoryJournal implements Journal {
     final Map<String, TreeMap<Long, EventRecord>> events = new TreeMap<>();
 
     TreeMap<Long, EventRecord> of(String entity) {

@@ -18,20 +18,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends one request for each input to a complete node, which has the samples and a store on disk. Jazzer finds the methods by their names.
  */
-public final class EdgeTarget {
+public final class HttpTarget {
     private static final String GOOD = "GET /account/fuzz-good HTTP/1.1\r\nHost: a\r\n\r\n";
     /** The number of inputs between two checks of the memory. */
-    private static final int LOOK_EVERY = 50_000;
+    private static final int MEMORY_CHECK_INTERVAL = 50_000;
 
     private static final long GROWTH_MAX = 128L << 20;
-    private static final Duration UNTIL_ASLEEP = Duration.ofSeconds(3);
+    private static final Duration PASSIVATION_WAIT = Duration.ofSeconds(3);
 
     private static @Nullable Connection connection;
     private static Verdict verdict = new Verdict(List.of());
     private static long inputs;
     private static long memoryAtStart;
 
-    private EdgeTarget() {}
+    private HttpTarget() {}
 
     /** Starts the node. */
     public static void fuzzerInitialize() {
@@ -57,10 +57,10 @@ public final class EdgeTarget {
         if (connection == null) throw new IllegalStateException("the node was not started");
         var request = RequestText.of(data);
         verdict.judge(request, connection.send(request));
-        if (++inputs % LOOK_EVERY == 1) look();
+        if (++inputs % MEMORY_CHECK_INTERVAL == 1) checkMemory();
     }
 
-    private static void look() throws IOException {
+    private static void checkMemory() throws IOException {
         if (connection == null) throw new IllegalStateException("the node was not started");
         // On the old connection, the remains of the last input would precede this request.
         connection.close();
@@ -69,11 +69,11 @@ public final class EdgeTarget {
             throw new AssertionError("the node does not serve any more: " + answer);
         // The entities of the last requests must be passivated first, because otherwise the check would measure their
         // number.
-        LockSupport.parkNanos(UNTIL_ASLEEP.toNanos());
+        LockSupport.parkNanos(PASSIVATION_WAIT.toNanos());
         for (var round = 0; round < 3; round++) System.gc();
         var used = Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
         if (memoryAtStart == 0) memoryAtStart = used;
         System.err.println("memory in use: " + (used >> 20) + " MiB after " + inputs + " inputs");
-        if (used - memoryAtStart > GROWTH_MAX) throw new AssertionError("the memory grows");
+        if (used - memoryAtStart > GROWTH_MAX) throw new AssertionError("memory usage grows");
     }
 }
