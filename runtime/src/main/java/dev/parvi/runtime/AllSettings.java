@@ -17,11 +17,10 @@ record AllSettings(
         MetricsSettings metrics,
         ConsoleSettings console,
         TracesSettings traces) {
-    /** Reads the settings. Throws {@link StartFailure} if one of them is invalid or dangerous. */
-    static AllSettings from(Config config) {
+    /** Reads the settings of the other components. Throws {@link StartFailure} if one of them is invalid or dangerous. */
+    static AllSettings from(Config config, NodeSettings node) {
         DangerousSettings.refuse(config);
         OpenPortSettings.refuse(config);
-        var node = NodeSettings.from(config);
         var http = NodeSettings.reading(() -> HttpSettings.from(config));
         return new AllSettings(
                 node,

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.http.HttpSettings;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,10 +21,10 @@ final class Connections {
     }
 
     /** Reads the settings of all connectors on the class path. Throws {@link StartFailure} that names a wrong one. */
-    static Connections of(Config config, List<Entity<?, ?>> entities) {
+    static Connections of(Config config, HttpSettings http, List<Entity<?, ?>> entities) {
         var connectors = ServiceLoader.load(Connector.class, Connector.class.getClassLoader());
         return NodeSettings.reading(() -> new Connections(connectors.stream()
-                .flatMap(found -> found.get().of(config, entities).stream())
+                .flatMap(found -> found.get().of(config, http, entities).stream())
                 .toList()));
     }
 

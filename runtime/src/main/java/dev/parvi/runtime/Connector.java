@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.http.HttpSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ public interface Connector {
      *
      * @throws IllegalArgumentException that names the wrong setting
      */
-    Optional<Connection> of(Config config, List<Entity<?, ?>> entities);
+    Optional<Connection> of(Config config, HttpSettings http, List<Entity<?, ?>> entities);
 
     /** The connection of one node. Its methods are called in their order here; the last two may be called again. */
     interface Connection {

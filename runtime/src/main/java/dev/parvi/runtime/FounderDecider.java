@@ -42,8 +42,7 @@ final class FounderDecider implements JoinDecider {
     /** Called by Pekko, by the name in the configuration. */
     FounderDecider(ActorSystem system, ClusterBootstrapSettings settings) {
         this.system = system;
-        this.directory =
-                MemberDirectory.in(NodeSettings.from(system.settings().config()).data());
+        this.directory = MemberDirectory.in(NodeSetup.settingsOf(system).data());
         this.self = Cluster.get(system).selfMember().address().toString();
     }
 

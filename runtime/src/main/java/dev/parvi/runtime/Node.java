@@ -41,6 +41,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.http.javadsl.ConnectionContext;
@@ -108,8 +109,12 @@ public final class Node {
      * @throws StartFailure for problems that the user can fix
      */
     public static Node start(Config config, List<Entity<?, ?>> entities) {
-        var all = AllSettings.from(config);
-        var settings = all.node();
+        return start(config, NodeSettings.from(config), entities);
+    }
+
+    /** Starts a node like {@link #start(Config, List)}, with the settings that the caller has already read from this configuration. */
+    public static Node start(Config config, NodeSettings settings, List<Entity<?, ?>> entities) {
+        var all = AllSettings.from(config, settings);
         var http = all.http();
         var storage = all.persistence();
         var directory = MemberDirectory.in(settings.data());
@@ -123,13 +128,14 @@ public final class Node {
         var traces = Traces.open(all.traces(), settings.name(), version());
         Optional<ActorSystem> system = Optional.empty();
         try {
-            var connections = Connections.of(config, entities);
+            var connections = Connections.of(config, http, entities);
             var consumers = NodeSettings.reading(() -> connections.with(Consumers.of(entities)));
             var shown = types(entities);
             var roles = new ArrayList<>(IndexBuilder.roles(entities));
             if (settings.runsConsumers()) consumers.forEach(consumer -> roles.add(Consumers.role(consumer)));
             var forSystem = settings.forActorSystem(config, http.limits().frameBytes());
-            system = Optional.of(ActorSystem.create(SYSTEM, NodeSettings.withRoles(forSystem, roles)));
+            var setup = BootstrapSetup.create(NodeSettings.withRoles(forSystem, roles));
+            system = Optional.of(ActorSystem.create(SYSTEM, setup.and(new NodeSetup(settings))));
             var store = openStore(system.get());
             StoreOwnership.require(store, settings, directory, storage.giveUpAfter());
             var unserved = StoredSchemas.require(store, shown, settings, storage.giveUpAfter());

@@ -32,7 +32,7 @@ final class NodeDiscovery extends ServiceDiscovery {
     /** Called by Pekko, by the name in the configuration. */
     NodeDiscovery(ExtendedActorSystem system) {
         this.system = system;
-        this.settings = NodeSettings.from(system.settings().config());
+        this.settings = NodeSetup.settingsOf(system);
     }
 
     @Override

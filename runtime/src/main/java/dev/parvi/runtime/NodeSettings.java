@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * low or too high.
  *
  * @param outboundHost the local address for connections to other nodes; if it is empty, the machine chooses one
- * @param isEncrypted whether nodes use TLS between each other
+ * @param peerTls the certificates for TLS between nodes; empty if this traffic is not encrypted
  * @param managementNames the host names by which the management port may be called, in addition to addresses and {@code localhost}
  */
 public record NodeSettings(
@@ -39,7 +39,7 @@ public record NodeSettings(
         int managementPort,
         List<String> managementNames,
         TlsSettings managementTls,
-        boolean isEncrypted,
+        Optional<TlsFolder> peerTls,
         FormationSettings formation,
         Duration readinessTimeout,
         Duration readinessTolerance,
@@ -92,7 +92,7 @@ public record NodeSettings(
                 config.getStringList(AT + "management.names"),
                 TlsSettings.from(config, AT + "management.tls"),
                 // Also checks the files, because the actor system would only log a mistake.
-                peerTls(config).isPresent(),
+                openPeerTls(config),
                 FormationSettings.from(config),
                 config.getDuration(AT + "readiness.timeout"),
                 config.getDuration(AT + "readiness.tolerance"),
@@ -103,7 +103,7 @@ public record NodeSettings(
     }
 
     /** Returns the certificates for the traffic between nodes. Throws an exception that names the setting and the wrong file. */
-    static Optional<TlsFolder> peerTls(Config config) {
+    private static Optional<TlsFolder> openPeerTls(Config config) {
         var key = AT + "tls.folder";
         var folder = config.getString(key);
         if (folder.isEmpty()) return Optional.empty();
@@ -137,7 +137,7 @@ public record NodeSettings(
         derived.put("pekko.coordinated-shutdown.phases.service-unbind.timeout", drainRequests.plusSeconds(5));
         var affordable = Math.min(frameBytes, Runtime.getRuntime().maxMemory() / FRAMES_IN_MEMORY);
         derived.put(FRAME_SIZE, Math.max(affordable, config.getBytes(FRAME_SIZE)));
-        if (isEncrypted) {
+        if (peerTls.isPresent()) {
             derived.put(ARTERY + "transport", "tls-tcp");
             derived.put(ARTERY + "ssl.ssl-engine-provider", PeerTls.class.getName());
         }

@@ -19,7 +19,7 @@ public final class PeerTls implements SSLEngineProvider {
     private final TlsFolder folder;
 
     public PeerTls(ActorSystem system) {
-        this.folder = NodeSettings.peerTls(system.settings().config()).orElseThrow();
+        this.folder = NodeSetup.settingsOf(system).peerTls().orElseThrow();
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,7 +58,7 @@ class NodeSettingsTest {
                         9080,
                         List.of(),
                         TlsSettings.NONE,
-                        false,
+                        Optional.empty(),
                         new FormationSettings(List.of(), "", "", 1, Duration.ofSeconds(60)),
                         Duration.ofSeconds(2),
                         Duration.ofSeconds(15),
@@ -85,7 +86,7 @@ class NodeSettingsTest {
                         2,
                         List.of("ops", "ops.example"),
                         TlsSettings.NONE,
-                        false,
+                        Optional.empty(),
                         new FormationSettings(List.of("h:1", "i:2", "j:3"), "", "", 3, Duration.ofSeconds(3)),
                         Duration.ofSeconds(4),
                         Duration.ofSeconds(5),

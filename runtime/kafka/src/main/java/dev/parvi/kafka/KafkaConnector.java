@@ -10,10 +10,10 @@ import java.util.Optional;
 /** Connects a node to Kafka if its settings say so. Loads no class of Kafka otherwise. */
 public final class KafkaConnector implements Connector {
     @Override
-    public Optional<Connection> of(Config config, List<Entity<?, ?>> entities) {
+    public Optional<Connection> of(Config config, HttpSettings http, List<Entity<?, ?>> entities) {
         var settings = KafkaSettings.from(config);
         return settings.isUsed()
-                ? Optional.of(new KafkaConnection(settings, HttpSettings.from(config), entities))
+                ? Optional.of(new KafkaConnection(settings, http, entities))
                 : Optional.empty();
     }
 }

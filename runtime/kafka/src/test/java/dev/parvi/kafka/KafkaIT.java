@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.http.HttpSettings;
 import dev.parvi.http.tls.CertificateAuthority;
 import dev.parvi.kafka.server.KafkaServer;
 import dev.parvi.samples.rides.Driver;
@@ -165,7 +166,7 @@ class KafkaIT {
         root.addAppender(log);
         log.start();
         var connection = new KafkaConnector()
-                .of(address.withFallback(config), List.of(new Driver()))
+                .of(address.withFallback(config), HttpSettings.from(config), List.of(new Driver()))
                 .orElseThrow();
         try {
             connection.start(InMemoryEntities.of(Clock.systemUTC(), new Driver()), "other");

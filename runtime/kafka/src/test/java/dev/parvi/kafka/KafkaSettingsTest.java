@@ -46,7 +46,8 @@ class KafkaSettingsTest {
 
     @Test
     void nothing_is_connected_without_topics() {
-        assertThat(new KafkaConnector().of(ConfigFactory.load(), List.of(new Driver())))
+        var config = ConfigFactory.load();
+        assertThat(new KafkaConnector().of(config, HttpSettings.from(config), List.of(new Driver())))
                 .isEmpty();
     }
 

@@ -76,15 +76,15 @@ final class RunCommand implements Callable<Integer> {
         ConfigLayers.warnings(System.getenv()).forEach(LoggerFactory.getLogger(RunCommand.class)::warn);
         if (!settings.entityFolders().isEmpty()) jars = EntityJars.copy(settings.entityFolders(), settings.data());
         try {
-            return run(layers, EntityCatalog.load(jars.folders()));
+            return run(layers, settings, EntityCatalog.load(jars.folders()));
         } finally {
             jars.close();
         }
     }
 
-    private int run(ConfigLayers layers, List<Entity<?, ?>> entities) {
+    private int run(ConfigLayers layers, NodeSettings settings, List<Entity<?, ?>> entities) {
         Runtime.getRuntime().addShutdownHook(new Thread(this::drainAndHalt, "parvi-drain"));
-        var node = Node.start(layers.effective(), entities);
+        var node = Node.start(layers.effective(), settings, entities);
         running.set(node);
         try {
             node.awaitReady();
