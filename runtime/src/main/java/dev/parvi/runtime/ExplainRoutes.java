@@ -8,7 +8,6 @@ import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.SnapshotRange;
 import dev.parvi.protobuf.Explanation;
-import dev.parvi.protobuf.NodeName;
 import dev.parvi.protobuf.Shards;
 import dev.parvi.protobuf.StoredEntity;
 import dev.parvi.protobuf.Top;
@@ -26,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.pekko.cluster.Cluster;
 
 /** The routes of the management port that explain entities. Each node can answer for the entities of all nodes. */
 final class ExplainRoutes {
@@ -44,13 +42,8 @@ final class ExplainRoutes {
     private final List<String> types;
     private final Map<String, String> unserved;
 
-    ExplainRoutes(Node node, Cluster cluster, EntitySnapshots snapshots, ConsumerAdmin consumers) {
-        this.explainer = node.entities()
-                .explainer(NodeName.newBuilder()
-                        .setName(node.settings().name())
-                        .setAddress(cluster.selfMember().address().toString())
-                        .setManagement(node.managementUrlForNodes())
-                        .build());
+    ExplainRoutes(Node node, Explainer explainer, EntitySnapshots snapshots, ConsumerAdmin consumers) {
+        this.explainer = explainer;
         this.top = new SingleFlight<>(() -> explainer.top(TOP_MAX));
         this.store = node.store();
         this.snapshots = snapshots;

@@ -14,6 +14,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.schema.StoredIndexes;
+import dev.parvi.protobuf.NodeName;
 import dev.parvi.runtime.console.Console;
 import dev.parvi.runtime.console.ConsoleSettings;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
@@ -218,7 +219,12 @@ public final class Node {
         new ManagementRoutes(this, system, readiness, liveness).addTo(management);
         var snapshots = EventStoreExtension.of(system).snapshots();
         var positions = new ConsumerAdmin(consumers, store);
-        new ExplainRoutes(this, cluster, snapshots, positions).addTo(management);
+        var explainer = entities.explainer(NodeName.newBuilder()
+                .setName(settings.name())
+                .setAddress(cluster.selfMember().address().toString())
+                .setManagement(managementUrlForNodes())
+                .build());
+        new ExplainRoutes(this, explainer, snapshots, positions).addTo(management);
         new HistoryRoutes(shown, store, snapshots).addTo(management);
         new ConsumerRoutes(positions).addTo(management);
         new Console(console, version(), URI.create(Ports.url(edge.tls().scheme(), http(), "127.0.0.1")), edge.tls())
