@@ -42,7 +42,7 @@ final class ExplainRoutes {
     private final List<String> types;
     private final Map<String, String> unserved;
 
-    ExplainRoutes(Node node, Explainer explainer, EntitySnapshots snapshots, ConsumerAdmin consumers) {
+    ExplainRoutes(NodeComponents node, Explainer explainer, EntitySnapshots snapshots, ConsumerAdmin consumers) {
         this.explainer = explainer;
         this.top = new SingleFlight<>(() -> explainer.top(TOP_MAX));
         this.store = node.store();

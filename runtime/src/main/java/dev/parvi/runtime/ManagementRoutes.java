@@ -17,10 +17,11 @@ final class ManagementRoutes {
     /** The format that Prometheus expects if its request specifies none. */
     private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
 
-    private final Node node;
+    private final NodeComponents node;
     private final ActorSystem system;
     private final Readiness readiness;
     private final Liveness liveness;
+    private final NodeTermination termination;
 
     /** Binds the management port. Requests are answered after the server has been started. */
     static ManagementServer bind(NodeSettings settings, SignIn signIn) {
@@ -41,11 +42,12 @@ final class ManagementRoutes {
                 .start();
     }
 
-    ManagementRoutes(Node node, ActorSystem system, Readiness readiness, Liveness liveness) {
+    ManagementRoutes(NodeComponents node, Readiness readiness, Liveness liveness, NodeTermination termination) {
         this.node = node;
-        this.system = system;
+        this.system = node.system();
         this.readiness = readiness;
         this.liveness = liveness;
+        this.termination = termination;
     }
 
     void addTo(ManagementServer server) {
@@ -53,7 +55,7 @@ final class ManagementRoutes {
         server.on("GET", "/ready", this::ready)
                 .on("GET", "/alive", this::alive)
                 .on("GET", "/status", this::status)
-                .on("GET", "/metrics", () -> Answer.text(200, METRICS, node.metricsText()))
+                .on("GET", "/metrics", () -> Answer.text(200, METRICS, node.metrics().text()))
                 .on("POST", "/drain", this::drain)
                 .on("GET", "/bootstrap/seed-nodes", this::seedNodes);
     }
@@ -82,7 +84,7 @@ final class ManagementRoutes {
     }
 
     private Answer drain() {
-        node.drain();
+        termination.drain();
         return Answer.json(202, json -> json.writeBooleanField("draining", true));
     }
 
@@ -117,7 +119,7 @@ final class ManagementRoutes {
 
     private void writeEdge(JsonGenerator json) throws IOException {
         json.writeObjectFieldStart("clients");
-        for (var figure : node.httpFigures().toMap().entrySet())
+        for (var figure : node.edge().figures().toMap().entrySet())
             json.writeNumberField(figure.getKey(), figure.getValue());
         json.writeEndObject();
     }

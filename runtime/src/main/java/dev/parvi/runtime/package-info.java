@@ -1,7 +1,7 @@
 /**
  * Assembles a node from the other modules: one process that finds its cluster, reports its state and shuts down gracefully.
  *
- * <p>Start with {@link dev.parvi.runtime.Node}: its methods {@code start} and {@code form} show the order in which components start. User
+ * <p>Start with {@link dev.parvi.runtime.Node}, and with {@code NodeStarter}, which shows the order in which components start. User
  * errors are detected before the actor system exists. Each is reported in one sentence, as a {@link dev.parvi.runtime.StartFailure}.
  * Settings come in layers ({@code ConfigLayers}). The settings for Pekko are in {@code parvi-base.conf} and refer to {@code parvi.node}
  * keys, so that no code has to translate them.

@@ -1,0 +1,48 @@
+package dev.parvi.runtime;
+
+import dev.parvi.http.HttpEdge;
+import dev.parvi.metrics.MetricsPage;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.runtime.management.ManagementServer;
+import dev.parvi.sharding.ShardedEntities;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.ActorSystem;
+
+/**
+ * The running components of a node, and their addresses.
+ *
+ * @param shownTypes the entity types that clients can use, in alphabetical order
+ * @param unservedTypes the entity types that were in the store at the start but are not served, each with the most similar name of one that
+ *     is
+ */
+record NodeComponents(
+        NodeSettings settings,
+        ActorSystem system,
+        ManagementServer management,
+        MetricsPage metrics,
+        EventStore store,
+        ShardedEntities entities,
+        HttpEdge edge,
+        List<String> shownTypes,
+        Map<String, String> unservedTypes) {
+    /** Returns the management address that other nodes find in settings, a folder or DNS. */
+    String contactPoint() {
+        var address = management.address();
+        var isEverywhere = address.getAddress().isAnyLocalAddress();
+        return Ports.hostAndPort(isEverywhere ? settings.host() : settings.managementHost(), address.getPort());
+    }
+
+    /** Returns the management URL for other nodes and for the operators of the cluster. */
+    String managementUrlForNodes() {
+        return Ports.url(settings.managementTls().scheme(), management.address(), settings.host());
+    }
+
+    String managementUrl() {
+        return Ports.url(settings.managementTls().scheme(), management.address());
+    }
+
+    String clientUrl() {
+        return Ports.url(edge.tls().scheme(), edge.address());
+    }
+}

@@ -1,0 +1,285 @@
+package dev.parvi.runtime;
+
+import com.typesafe.config.Config;
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.http.HttpEdge;
+import dev.parvi.http.signin.SignIn;
+import dev.parvi.http.tls.TlsFolder;
+import dev.parvi.metrics.MetricsPage;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.persistence.UnusableStore;
+import dev.parvi.persistence.schema.StoredIndexes;
+import dev.parvi.protobuf.NodeName;
+import dev.parvi.runtime.console.Console;
+import dev.parvi.runtime.console.ConsoleSettings;
+import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.runtime.consumers.Consumers;
+import dev.parvi.runtime.watch.LocalNode;
+import dev.parvi.runtime.watch.PeriodicTask;
+import dev.parvi.runtime.watch.ProcessCrashDetector;
+import dev.parvi.runtime.watch.StaleLockBreaker;
+import dev.parvi.runtime.watch.TcpFailureDetector;
+import dev.parvi.sharding.ShardedEntities;
+import dev.parvi.traces.Traces;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.http.javadsl.ConnectionContext;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.scaladsl.model.Uri;
+import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the components of a node in order. The {@link Node} is created last, so no component depends on it. */
+final class NodeStarter {
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+    private static final String SYSTEM = "parvi";
+    private static final Duration TERMINATION_MAX = Duration.ofSeconds(10);
+    /** Counting sends a request to every shard, so it must be infrequent. */
+    private static final Duration COUNT_INTERVAL = Duration.ofSeconds(10);
+
+    private final NodeComponents components;
+    private final NodeSettings settings;
+    private final ActorSystem system;
+    private final Cluster cluster;
+    private final EventStore store;
+    private final ShardedEntities entities;
+    private final HttpEdge edge;
+    private final CompletableFuture<Void> up = new CompletableFuture<>();
+    private final Readiness readiness;
+    private final GracefulShutdown shutdown;
+    private final NodeTermination termination;
+
+    private NodeStarter(NodeComponents components) {
+        this.components = components;
+        this.settings = components.settings();
+        this.system = components.system();
+        this.cluster = Cluster.get(system);
+        this.store = components.store();
+        this.entities = components.entities();
+        this.edge = components.edge();
+        var address = cluster.selfMember().address().toString();
+        this.readiness = new Readiness(up::isDone, entities::askThroughShard, address, settings);
+        this.shutdown = new GracefulShutdown(system, settings, readiness, entities, edge);
+        this.termination = new NodeTermination(system, components.management());
+    }
+
+    static Node start(Config config, AllSettings all, List<Entity<?, ?>> entities) {
+        var settings = all.node();
+        var http = all.http();
+        var storage = all.persistence();
+        var directory = MemberDirectory.in(settings.data());
+        Ports.requireFree(http.host(), http.port(), "parvi.http");
+        Ports.requireFree(settings.host(), settings.port(), "parvi.node");
+
+        var signIn = NodeSettings.reading(() -> SignIn.start(http.security()));
+        var management = ManagementRoutes.bind(settings, signIn);
+        if (!storage.giveUpAfter().isZero()) ManagementRoutes.answerWithoutStore(management);
+        var metrics = MetricsPage.open(config, all.metrics(), settings.name(), Node.version());
+        var traces = Traces.open(all.traces(), settings.name(), Node.version());
+        Optional<ActorSystem> system = Optional.empty();
+        try {
+            var connections = Connections.of(config, http, entities);
+            var consumers = NodeSettings.reading(() -> connections.with(Consumers.of(entities)));
+            var shown = types(entities);
+            var roles = new ArrayList<>(IndexBuilder.roles(entities));
+            if (settings.runsConsumers()) consumers.forEach(consumer -> roles.add(Consumers.role(consumer)));
+            var forSystem = settings.forActorSystem(config, http.limits().frameBytes());
+            var setup = BootstrapSetup.create(NodeSettings.withRoles(forSystem, roles));
+            system = Optional.of(ActorSystem.create(SYSTEM, setup.and(new NodeSetup(settings))));
+            var store = openStore(system.get());
+            StoreOwnership.require(store, settings, directory, storage.giveUpAfter());
+            var unserved = StoredSchemas.require(store, shown, settings, storage.giveUpAfter());
+            var hasIndexes = declareIndexes(store, entities);
+            var served = new ArrayList<>(entities);
+            served.add(new Probe());
+            var journal = EventStoreExtension.of(system.get());
+            journal.checkSnapshots(served);
+            var sharded = ShardedEntities.start(system.get(), served, all.sharding(), journal.outcomes());
+            var edge = HttpEdge.start(system.get(), shown, sharded, new NodeHistory(journal, sharded), http, signIn)
+                    .join();
+            var components = new NodeComponents(
+                    settings, system.get(), management, metrics.join(), store, sharded, edge, names(shown), unserved);
+            var starter = new NodeStarter(components);
+            starter.termination.thenRun(signIn::close);
+            var positions = new ConsumerAdmin(consumers, store);
+            var liveness = Liveness.watch(system.get().dispatcher()::execute, store, settings.starvedAfter());
+            starter.serveManagement(entities, positions, liveness, all.console());
+            var membership = starter.register(directory);
+            starter.startWhenUp(directory, shown, consumers, connections);
+            starter.startPeriodicTasks(directory, positions);
+            starter.prepareShutdown(membership, liveness, traces);
+            starter.joinCluster();
+            if (hasIndexes) starter.buildIndexes(entities);
+            return new Node(components, starter.readiness, starter.termination);
+        } catch (RuntimeException e) {
+            signIn.close();
+            management.close();
+            metrics.thenAccept(MetricsPage::close);
+            traces.close();
+            system.ifPresent(ActorSystem::terminate);
+            throw e;
+        }
+    }
+
+    static List<EntityType<?, ?>> types(List<Entity<?, ?>> entities) {
+        List<EntityType<?, ?>> types = new ArrayList<>();
+        entities.forEach(entity -> types.add(entity.type()));
+        return types;
+    }
+
+    private static EventStore openStore(ActorSystem system) {
+        try {
+            return EventStoreExtension.of(system).store();
+        } catch (UnusableStore e) {
+            throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(e.getMessage()));
+        }
+    }
+
+    private static List<String> names(List<EntityType<?, ?>> types) {
+        return types.stream().map(EntityType::name).toList();
+    }
+
+    /** Returns whether the store has indexes. */
+    private static boolean declareIndexes(EventStore store, List<Entity<?, ?>> entities) {
+        try {
+            return store.lists().isPresent() && StoredIndexes.declare(store, entities);
+        } catch (UnusableStore e) {
+            throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(e.getMessage()));
+        }
+    }
+
+    private void buildIndexes(List<Entity<?, ?>> entities) {
+        store.lists().ifPresent(lists -> {
+            var snapshots = EventStoreExtension.of(system).snapshots();
+            termination.thenRun(IndexBuilder.start(cluster, store, lists, entities, snapshots)::close);
+        });
+    }
+
+    private void serveManagement(
+            List<Entity<?, ?>> shown, ConsumerAdmin positions, Liveness liveness, ConsoleSettings console) {
+        var management = components.management();
+        new ManagementRoutes(components, readiness, liveness, termination).addTo(management);
+        var snapshots = EventStoreExtension.of(system).snapshots();
+        var explainer = entities.explainer(NodeName.newBuilder()
+                .setName(settings.name())
+                .setAddress(cluster.selfMember().address().toString())
+                .setManagement(components.managementUrlForNodes())
+                .build());
+        new ExplainRoutes(components, explainer, snapshots, positions).addTo(management);
+        new HistoryRoutes(shown, store, snapshots).addTo(management);
+        new ConsumerRoutes(positions).addTo(management);
+        var clientUrl = URI.create(Ports.url(edge.tls().scheme(), edge.address(), "127.0.0.1"));
+        new Console(console, Node.version(), clientUrl, edge.tls()).addTo(management);
+        management.start();
+    }
+
+    private MemberDirectory.Membership register(MemberDirectory directory) {
+        var self = cluster.selfMember().uniqueAddress();
+        return directory.join(MemberDirectory.Member.here(
+                components.contactPoint(), self.address().toString(), self.longUid()));
+    }
+
+    /** Starts the TCP failure detector, the connectors and the consumers as soon as the node is a member of the cluster. */
+    private void startWhenUp(
+            MemberDirectory directory,
+            List<EntityType<?, ?>> types,
+            List<EventConsumer<?>> consumers,
+            Connections connections) {
+        cluster.registerOnMemberUp(() -> {
+            up.complete(null);
+            var ports = TcpFailureDetector.start(system, settings.outboundHost());
+            termination.thenRun(ports::close);
+            if (!settings.runsConsumers()) return;
+            connections.start(entities, StoreOwnership.name(settings, directory));
+            Supplier<CompletableFuture<Void>> consuming = consumers.isEmpty()
+                    ? () -> CompletableFuture.completedFuture(null)
+                    : Consumers.start(cluster, consumers, store, entities, types)::stop;
+            shutdown.stopFirst(() -> connections.stop(consuming.get()));
+            // Also after a crash of the actor system.
+            termination.thenRun(() -> connections.stop(consuming.get()));
+        });
+    }
+
+    private void startPeriodicTasks(MemberDirectory directory, ConsumerAdmin positions) {
+        termination.thenRun(ProcessCrashDetector.start(() -> localNodes(directory.takeCrashed()), system)::close);
+        termination.thenRun(StaleLockBreaker.start(() -> store.stats().stalled(), () -> neighbours(directory), system)::close);
+        termination.thenRun(NodeLook.start(cluster, readiness, entities, store, edge)::close);
+        termination.thenRun(PeriodicTask.every(COUNT_INTERVAL, "parvi-shards-look", entities::countShards, LOG)::close);
+        termination.thenRun(ConsumerLag.start(cluster, positions)::close);
+    }
+
+    private void prepareShutdown(MemberDirectory.Membership membership, Liveness liveness, Traces traces) {
+        shutdown.addPhases();
+        Runnable leave = () -> {
+            if (shutdown.hasBegun()) membership.close();
+            else membership.abandon();
+            liveness.close();
+            traces.close();
+            components.metrics().close();
+            termination.complete();
+            up.completeExceptionally(new IllegalStateException("the node has ended"));
+        };
+        // This is not a termination callback, because these run in reverse order of registration, and one of them
+        // closes the store.
+        var unused = system.getWhenTerminated().thenRunAsync(leave, Runnable::run);
+        leaveAfterTimeout(leave);
+    }
+
+    private void joinCluster() {
+        settings.managementTls().folder().ifPresent(this::probeWith);
+        var bootstrap = ClusterBootstrap.get(system);
+        bootstrap.setSelfContactPoint(Uri.apply(settings.managementTls().scheme() + "://" + components.contactPoint()));
+        bootstrap.start();
+    }
+
+    /** Nodes find each other through their management ports, by addresses that certificates need not have. */
+    private void probeWith(TlsFolder folder) {
+        Http.get(system).setDefaultClientHttpsContext(ConnectionContext.httpsClient(folder::peerEngine));
+    }
+
+    private static List<LocalNode> neighbours(MemberDirectory directory) {
+        var others = new ArrayList<>(directory.live());
+        others.removeIf(member -> member.pid() == ProcessHandle.current().pid() || !member.isOfThisSystem());
+        return localNodes(others);
+    }
+
+    private static List<LocalNode> localNodes(List<MemberDirectory.Member> members) {
+        return members.stream()
+                .map(member -> new LocalNode(member.pid(), member.address(), member.uid()))
+                .toList();
+    }
+
+    /**
+     * Ends the node after a time limit. Pekko waits for its connections before it reports termination, and may wait forever for a
+     * connection across a network partition.
+     */
+    private void leaveAfterTimeout(Runnable leave) {
+        Supplier<CompletionStage<Done>> timed = () -> {
+            CompletableFuture.delayedExecutor(TERMINATION_MAX.toSeconds(), TimeUnit.SECONDS)
+                    .execute(() -> {
+                        if (termination.isDone()) return;
+                        LOG.warn("The actor system has not ended after {}; the node ends without it", TERMINATION_MAX);
+                        leave.run();
+                    });
+            return CompletableFuture.completedFuture(Done.done());
+        };
+        CoordinatedShutdown.get(system)
+                .addTask(CoordinatedShutdown.PhaseActorSystemTerminate(), "leave-at-last", timed);
+    }
+}
