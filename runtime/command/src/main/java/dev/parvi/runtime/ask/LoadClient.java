@@ -21,6 +21,7 @@ final class LoadClient implements Runnable {
 
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
     private static final Pattern BALANCE = Pattern.compile("\"balance\":\\s*\"(\\d+)\"");
 
     private final SignedInClient client;
@@ -32,6 +33,7 @@ final class LoadClient implements Runnable {
     private Duration slowest = Duration.ZERO;
     private long balance;
     private String lastFailure = "";
+    private boolean wasUnauthorized;
 
     /**
      * @param endNanos the value of {@link System#nanoTime()} after which no deposit starts
@@ -47,7 +49,7 @@ final class LoadClient implements Runnable {
         var first = new LoadClient(client, url, 0);
         if (first.answer(HttpRequest.newBuilder(URI.create(first.account)), patience)
                 .isPresent()) return;
-        if (first.lastFailure.equals("status 401")) throw StartFailure.usage(SignInOptions.TOKEN_MISSING);
+        if (first.wasUnauthorized) throw StartFailure.usage(SignInOptions.TOKEN_MISSING);
         throw StartFailure.of(
                 StartFailure.Exit.MACHINE,
                 "No accounts can be reached at " + url + " (" + first.lastFailure
@@ -96,8 +98,10 @@ final class LoadClient implements Runnable {
                 var answer = client.send(request.timeout(REQUEST_MAX), BodyHandlers.ofString());
                 if (answer.statusCode() == OK) return Optional.of(answer.body());
                 lastFailure = "status " + answer.statusCode();
+                wasUnauthorized = answer.statusCode() == UNAUTHORIZED;
             } catch (IOException silent) {
                 lastFailure = silent.toString();
+                wasUnauthorized = false;
             } catch (InterruptedException ended) {
                 Thread.currentThread().interrupt();
                 return Optional.empty();
