@@ -54,7 +54,7 @@
 
   <profiles>
     <profile>
-      <!-- Left out with the tests: -Dmaven.test.skip -->
+      <!-- Skipped together with the tests by -Dmaven.test.skip -->
       <id>tests</id>
       <activation>
         <property><name>!maven.test.skip</name></property>

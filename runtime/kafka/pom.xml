@@ -36,7 +36,7 @@
             <parvi.kafka.lib>${project.build.directory}/kafka</parvi.kafka.lib>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- Else nodes that are healthy and slow are removed from their cluster on a busy machine. -->
+            <!-- Otherwise, slow but healthy nodes are removed from their cluster on a busy machine. -->
             <PARVI_NODE_OVERLAY>test</PARVI_NODE_OVERLAY>
           </environmentVariables>
         </configuration>
@@ -93,7 +93,7 @@
 
   <profiles>
     <profile>
-      <!-- Left out with the tests: -Dmaven.test.skip -->
+      <!-- Skipped together with the tests by -Dmaven.test.skip -->
       <id>tests</id>
       <activation>
         <property><name>!maven.test.skip</name></property>

@@ -81,7 +81,7 @@ public final class ConfigLayers {
                     own.stream().anyMatch(layer -> layer.config().hasPathOrNull(ClusterSizeSettings.STABLE_AFTER));
             return isChosen ? small : small.grown(own.size());
         } catch (ConfigException e) {
-            throw StartFailure.usage("The settings do not fit together: " + e.getMessage() + ".");
+            throw StartFailure.usage("The settings cannot be resolved: " + e.getMessage() + ".");
         }
     }
 
@@ -106,7 +106,7 @@ public final class ConfigLayers {
                         && !OF_KUBERNETES
                                 .matcher(variable.getKey() + "=" + variable.getValue())
                                 .matches())
-                .map(variable -> "The environment variable " + variable.getKey() + " is no setting and has no effect;"
+                .map(variable -> "The environment variable " + variable.getKey() + " is not a setting and has no effect;"
                         + " did you mean " + Spelling.nearest(variable.getKey(), settings) + "?")
                 .sorted()
                 .toList();

@@ -77,7 +77,7 @@ final class ExplainRoutes {
         try {
             consumers.explain(entity, known);
         } catch (CompletionException unread) {
-            known.getStoredBuilder().setProblem(words(unread));
+            known.getStoredBuilder().setProblem(describe(unread));
         }
     }
 
@@ -86,7 +86,7 @@ final class ExplainRoutes {
                 .thenCombine(snapshots.load(entity, SnapshotRange.ALL), ExplainRoutes::stored)
                 .orTimeout(STORE_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure ->
-                        StoredEntity.newBuilder().setProblem(words(failure)).build());
+                        StoredEntity.newBuilder().setProblem(describe(failure)).build());
     }
 
     private static StoredEntity stored(long head, Optional<EntitySnapshots.Loaded> snapshot) {
@@ -98,7 +98,7 @@ final class ExplainRoutes {
         return stored.build();
     }
 
-    private static String words(Throwable failure) {
+    private static String describe(Throwable failure) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof TimeoutException) return "no answer within " + STORE_MAX.toSeconds() + " s";
         return Optional.ofNullable(cause.getMessage()).orElseGet(cause::toString);

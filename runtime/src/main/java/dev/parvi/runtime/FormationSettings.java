@@ -51,7 +51,7 @@ public record FormationSettings(
         NodeSettings.require(
                 sources.size() < 2,
                 String.join(" and " + NodeSettings.AT, sources),
-                "each say where the other nodes are: set one of them");
+                "each specify where the other nodes are: set one of them");
         NodeSettings.require(required >= 1, AT + "required-contact-points", "must be at least 1");
         NodeSettings.requirePositive(AT + "give-up-after", giveUpAfter);
         contactPoints = List.copyOf(contactPoints);
@@ -67,7 +67,7 @@ public record FormationSettings(
         NodeSettings.require(
                 !isListed || nodes >= 1,
                 AT + "nodes",
-                "must say how many nodes the cluster is to have, because " + at + (dns.isEmpty() ? "kubernetes" : "dns")
+                "must specify how many nodes are expected, because " + at + (dns.isEmpty() ? "kubernetes" : "dns")
                         + " does not");
         var required = config.getInt(at + "required-contact-points");
         NodeSettings.require(

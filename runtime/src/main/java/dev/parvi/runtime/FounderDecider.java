@@ -35,7 +35,7 @@ final class FounderDecider implements JoinDecider {
     private final MemberDirectory directory;
     private final String self;
     private boolean mayFound;
-    private Set<String> unheard = Set.of();
+    private Set<String> awaited = Set.of();
     private final Map<String, LocalDateTime> lastAnswer = new HashMap<>();
     private final Map<String, Integer> answers = new HashMap<>();
 
@@ -61,14 +61,14 @@ final class FounderDecider implements JoinDecider {
             mayFound = true;
             startCounting();
         }
-        if (unheard.stream().allMatch(other -> answers.getOrDefault(other, 0) >= ANSWERS)) return JoinSelf$.MODULE$;
-        if (!others().containsAll(unheard)) startCounting();
+        if (awaited.stream().allMatch(other -> answers.getOrDefault(other, 0) >= ANSWERS)) return JoinSelf$.MODULE$;
+        if (!others().containsAll(awaited)) startCounting();
         return KeepProbing$.MODULE$;
     }
 
     private void startCounting() {
         answers.clear();
-        unheard = others();
+        awaited = others();
     }
 
     private void countAnswers(SeedNodesInformation info) {

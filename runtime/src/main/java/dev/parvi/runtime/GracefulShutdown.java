@@ -26,16 +26,16 @@ final class GracefulShutdown {
     private final NodeSettings settings;
     private final Readiness readiness;
     private final ShardedEntities entities;
-    private final HttpEdge edge;
+    private final HttpEdge httpServer;
     private volatile boolean hasBegun;
 
     GracefulShutdown(
-            ActorSystem system, NodeSettings settings, Readiness readiness, ShardedEntities entities, HttpEdge edge) {
+            ActorSystem system, NodeSettings settings, Readiness readiness, ShardedEntities entities, HttpEdge httpServer) {
         this.system = system;
         this.settings = settings;
         this.readiness = readiness;
         this.entities = entities;
-        this.edge = edge;
+        this.httpServer = httpServer;
     }
 
     /**
@@ -47,18 +47,18 @@ final class GracefulShutdown {
     }
 
     void addPhases() {
-        add(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "say-not-ready", this::reportNotReady);
+        add(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "report-not-ready", this::reportNotReady);
         add(
                 CoordinatedShutdown.PhaseServiceUnbind(),
                 "finish-requests",
-                () -> edge.drain(settings.drainRequests()).thenApply(nothing -> Done.done()));
+                () -> httpServer.drain(settings.drainRequests()).thenApply(nothing -> Done.done()));
         add("shards-leave", "let-shards-leave", () -> entities.awaitLeft().thenApply(this::logRemainingShards));
-        // Until the coordinator on this node moves too, it answers requests for the location of shards that have just
-        // left.
+        // Until the coordinator on this node moves too,
+        // it answers requests for the location of shards that have just left.
         add("shards-settle", "let-shards-settle", () -> after(isAlone() ? Duration.ZERO : SHARDS_SETTLE));
     }
 
-    /** Stops the consumers before the node stops to serve their commands. */
+    /** Stops the consumers before the node stops serving their commands. */
     void stopFirst(Supplier<CompletableFuture<Void>> consumers) {
         add(
                 CoordinatedShutdown.PhaseBeforeServiceUnbind(),

@@ -57,8 +57,8 @@ final class HistoryRoutes {
             return Answer.problem(422, "unreadable", NodeSettings.sentence(damaged.getMessage()));
         } catch (CommandPipeline.Unreplayable unreadable) {
             return Answer.problem(422, "unreadable", NodeSettings.sentence(unreadable.reason()));
-        } catch (CompletionException | NotServing silent) {
-            return Answer.problem(503, "not-serving", "The store does not answer: " + silent.getMessage() + ".");
+        } catch (CompletionException | NotServing unavailable) {
+            return Answer.problem(503, "not-serving", "The store does not answer: " + unavailable.getMessage() + ".");
         }
     }
 

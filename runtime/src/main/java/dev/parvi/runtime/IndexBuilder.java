@@ -58,7 +58,7 @@ final class IndexBuilder {
         return release.isEmpty() ? List.of() : List.of(ROLE + Integer.toHexString(release.hashCode()));
     }
 
-    /** Looks for incomplete indexes until it is closed. */
+    /** Checks for incomplete indexes until it is closed. */
     static PeriodicTask start(
             Cluster cluster,
             EventStore store,

@@ -40,9 +40,9 @@ final class Liveness implements AutoCloseable {
     }
 
     /** Returns the reason to restart the node, or an empty result while it is alive. */
-    Optional<String> ailment() {
+    Optional<String> problem() {
         var starved = waiting.get() ? Duration.ofNanos(System.nanoTime() - submittedNanos) : Duration.ZERO;
-        if (isTooLong(starved)) return Optional.of("no new work has been taken for " + starved.toSeconds() + " s");
+        if (isTooLong(starved)) return Optional.of("no new task has been started for " + starved.toSeconds() + " s");
         var stalled = store.stats().stalled();
         if (isTooLong(stalled)) return Optional.of("a write has been hanging for " + stalled.toSeconds() + " s");
         return store.failure().map(reason -> "the store has stopped: " + reason);
@@ -74,9 +74,9 @@ final class Liveness implements AutoCloseable {
     }
 
     private void reportOnce() {
-        var ailment = ailment();
-        if (ailment.isPresent() && !hasReported) LOG.error("This node should be restarted: {}", ailment.get());
-        hasReported = ailment.isPresent();
+        var problem = problem();
+        if (problem.isPresent() && !hasReported) LOG.error("This node should be restarted: {}", problem.get());
+        hasReported = problem.isPresent();
     }
 
     @Override

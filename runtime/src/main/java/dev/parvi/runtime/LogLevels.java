@@ -35,7 +35,7 @@ final class LogLevels {
     private Answer show() {
         var own = new TreeMap<String, String>();
         for (var logger : context.getLoggerList())
-            if (logger.getLevel() != null) own.put(logger.getName(), word(logger.getLevel()));
+            if (logger.getLevel() != null) own.put(logger.getName(), nameOf(logger.getLevel()));
         return Answer.json(200, json -> {
             json.writeObjectFieldStart("loggers");
             for (var each : own.entrySet()) json.writeStringField(each.getKey(), each.getValue());
@@ -52,22 +52,22 @@ final class LogLevels {
                     "The body must be one of " + String.join(", ", LEVELS) + ", but is \"" + level + "\".");
         if (!NAME.matcher(request.rest()).matches())
             return Answer.problem(
-                    400, "invalid-logger", "A logger is named as a class or a package is, such as dev.parvi.sharding.");
+                    400, "invalid-logger", "A logger name must be a class or package name, such as dev.parvi.sharding.");
         var isRoot = request.rest().equalsIgnoreCase(Logger.ROOT_LOGGER_NAME);
         if (isRoot && level.equals("inherited"))
             return Answer.problem(400, "invalid-level", "The root logger cannot inherit a level.");
         var logger = context.getLogger(isRoot ? Logger.ROOT_LOGGER_NAME : request.rest());
-        var before = word(logger.getEffectiveLevel());
+        var before = nameOf(logger.getEffectiveLevel());
         logger.setLevel(level.equals("inherited") ? null : Level.toLevel(level));
-        LOG.warn("Lines of {} are written from {} on; before, from {} on", logger.getName(), level, before);
+        LOG.warn("The log level of {} is now {}; it was {}", logger.getName(), level, before);
         return Answer.json(200, json -> {
             json.writeStringField("logger", logger.getName());
-            json.writeStringField("level", word(logger.getEffectiveLevel()));
+            json.writeStringField("level", nameOf(logger.getEffectiveLevel()));
             json.writeStringField("before", before);
         });
     }
 
-    private static String word(Level level) {
+    private static String nameOf(Level level) {
         return level.toString().toLowerCase(Locale.ROOT);
     }
 }

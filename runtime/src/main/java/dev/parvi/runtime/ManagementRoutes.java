@@ -61,7 +61,7 @@ final class ManagementRoutes {
     }
 
     private Answer ready() {
-        var verdict = readiness.look();
+        var verdict = readiness.check();
         if (!verdict.isReady()) return notReady(verdict.reason());
         return Answer.json(200, json -> {
             json.writeBooleanField("ready", true);
@@ -74,8 +74,8 @@ final class ManagementRoutes {
     }
 
     private Answer alive() {
-        return liveness.ailment()
-                .map(ailment -> Answer.problem(503, "not-alive", "Restart this node: " + ailment + "."))
+        return liveness.problem()
+                .map(problem -> Answer.problem(503, "not-alive", "Restart this node: " + problem + "."))
                 .orElseGet(ManagementRoutes::isAlive);
     }
 
@@ -101,7 +101,7 @@ final class ManagementRoutes {
             json.writeEndArray();
             writeUnserved(json);
             writeEntities(json);
-            writeEdge(json);
+            writeClients(json);
             writeStore(json);
         });
     }
@@ -117,9 +117,9 @@ final class ManagementRoutes {
         json.writeEndArray();
     }
 
-    private void writeEdge(JsonGenerator json) throws IOException {
+    private void writeClients(JsonGenerator json) throws IOException {
         json.writeObjectFieldStart("clients");
-        for (var figure : node.edge().figures().toMap().entrySet())
+        for (var figure : node.httpServer().figures().toMap().entrySet())
             json.writeNumberField(figure.getKey(), figure.getValue());
         json.writeEndObject();
     }

@@ -70,8 +70,8 @@ public final class MemberDirectory {
         try {
             if (!Files.exists(kept)) {
                 var draft = folder.resolve(UUID.randomUUID() + ".draft");
-                // The store keeps this name durably. If a power loss deleted it here, the store would reject the
-                // cluster.
+                // The store keeps this name durably.
+                // If a power loss deleted it here, the store would reject the cluster.
                 Files.writeString(
                         draft,
                         "cluster-" + UUID.randomUUID().toString().substring(0, 8),
@@ -114,7 +114,7 @@ public final class MemberDirectory {
     public List<Member> live() {
         var live = new ArrayList<Member>();
         for (var entry : entries()) {
-            Optional.ofNullable(OWN.get(entry)).or(() -> livingOther(entry)).ifPresent(live::add);
+            Optional.ofNullable(OWN.get(entry)).or(() -> otherIfAlive(entry)).ifPresent(live::add);
         }
         return live;
     }
@@ -125,8 +125,8 @@ public final class MemberDirectory {
         for (var entry : entries()) {
             if (OWN.containsKey(entry)) continue;
             visit(entry, (channel, lock) -> {
-                        // An abandoned node counts as crashed, although its process still runs. It has no cluster to
-                        // report to.
+                        // An abandoned node counts as crashed, although its process still runs.
+                        // It has no cluster to report to.
                         if (lock == null || isAbandoned || !Files.deleteIfExists(entry))
                             return Optional.<Member>empty();
                         return read(channel);
@@ -176,7 +176,7 @@ public final class MemberDirectory {
         }
     }
 
-    private static Optional<Member> livingOther(Path entry) {
+    private static Optional<Member> otherIfAlive(Path entry) {
         return visit(entry, (channel, lock) -> lock == null ? read(channel) : Optional.empty());
     }
 

@@ -55,7 +55,7 @@ public final class Node {
     public void awaitReady() {
         var timeout = components.settings().formation().giveUpAfter();
         long deadline = System.nanoTime() + timeout.toNanos();
-        var verdict = readiness.look();
+        var verdict = readiness.check();
         while (!verdict.isReady()) {
             if (System.nanoTime() > deadline) {
                 throw StartFailure.of(
@@ -63,7 +63,7 @@ public final class Node {
                         "The node was not ready within " + timeout.toSeconds() + "s: " + verdict.reason() + ".");
             }
             if (termination.await(READY_INTERVAL)) throw termination.join().orElseGet(Node::stoppedEarly);
-            verdict = readiness.look();
+            verdict = readiness.check();
         }
     }
 
@@ -88,7 +88,7 @@ public final class Node {
 
     /** Returns the address for client requests. */
     public InetSocketAddress http() {
-        return components.edge().address();
+        return components.httpServer().address();
     }
 
     /** Returns the address for health checks, status and drain. */

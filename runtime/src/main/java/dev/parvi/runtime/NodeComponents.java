@@ -23,7 +23,7 @@ record NodeComponents(
         MetricsPage metrics,
         EventStore store,
         ShardedEntities entities,
-        HttpEdge edge,
+        HttpEdge httpServer,
         List<String> shownTypes,
         Map<String, String> unservedTypes) {
     /** Returns the management address that other nodes find in settings, a folder or DNS. */
@@ -43,6 +43,6 @@ record NodeComponents(
     }
 
     String clientUrl() {
-        return Ports.url(edge.tls().scheme(), edge.address());
+        return Ports.url(httpServer.tls().scheme(), httpServer.address());
     }
 }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class NodeHistory implements EntityHistory {
     private static final Logger LOG = LoggerFactory.getLogger(NodeHistory.class);
 
-    /** The pages of a Cassandra ring contain the entities of all types, so most entities of a page may have other types. */
+    /** The pages of a Cassandra store contain the entities of all types, so most entities of a page may have other types. */
     private static final int EMPTY_PAGES_MAX = 20;
 
     private final EventStore store;

@@ -45,7 +45,7 @@ import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts the components of a node in order. The {@link Node} is created last, so no component depends on it. */
+/** Starts the components of a node in order. The {@link Node} is created last, so no component can see it half-built. */
 final class NodeStarter {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final String SYSTEM = "parvi";
@@ -59,7 +59,7 @@ final class NodeStarter {
     private final Cluster cluster;
     private final EventStore store;
     private final ShardedEntities entities;
-    private final HttpEdge edge;
+    private final HttpEdge httpServer;
     private final CompletableFuture<Void> up = new CompletableFuture<>();
     private final Readiness readiness;
     private final GracefulShutdown shutdown;
@@ -72,10 +72,10 @@ final class NodeStarter {
         this.cluster = Cluster.get(system);
         this.store = components.store();
         this.entities = components.entities();
-        this.edge = components.edge();
+        this.httpServer = components.httpServer();
         var address = cluster.selfMember().address().toString();
         this.readiness = new Readiness(up::isDone, entities::askThroughShard, address, settings);
-        this.shutdown = new GracefulShutdown(system, settings, readiness, entities, edge);
+        this.shutdown = new GracefulShutdown(system, settings, readiness, entities, httpServer);
         this.termination = new NodeTermination(system, components.management());
     }
 
@@ -111,10 +111,10 @@ final class NodeStarter {
             var journal = EventStoreExtension.of(system.get());
             journal.checkSnapshots(served);
             var sharded = ShardedEntities.start(system.get(), served, all.sharding(), journal.outcomes());
-            var edge = HttpEdge.start(system.get(), shown, sharded, new NodeHistory(journal, sharded), http, signIn)
+            var httpServer = HttpEdge.start(system.get(), shown, sharded, new NodeHistory(journal, sharded), http, signIn)
                     .join();
             var components = new NodeComponents(
-                    settings, system.get(), management, metrics.join(), store, sharded, edge, names(shown), unserved);
+                    settings, system.get(), management, metrics.join(), store, sharded, httpServer, names(shown), unserved);
             var starter = new NodeStarter(components);
             starter.termination.thenRun(signIn::close);
             var positions = new ConsumerAdmin(consumers, store);
@@ -184,8 +184,8 @@ final class NodeStarter {
         new ExplainRoutes(components, explainer, snapshots, positions).addTo(management);
         new HistoryRoutes(shown, store, snapshots).addTo(management);
         new ConsumerRoutes(positions).addTo(management);
-        var clientUrl = URI.create(Ports.url(edge.tls().scheme(), edge.address(), "127.0.0.1"));
-        new Console(console, Node.version(), clientUrl, edge.tls()).addTo(management);
+        var clientUrl = URI.create(Ports.url(httpServer.tls().scheme(), httpServer.address(), "127.0.0.1"));
+        new Console(console, Node.version(), clientUrl, httpServer.tls()).addTo(management);
         management.start();
     }
 
@@ -211,7 +211,7 @@ final class NodeStarter {
                     ? () -> CompletableFuture.completedFuture(null)
                     : Consumers.start(cluster, consumers, store, entities, types)::stop;
             shutdown.stopFirst(() -> connections.stop(consuming.get()));
-            // Also after a crash of the actor system.
+            // They must also stop after a crash of the actor system.
             termination.thenRun(() -> connections.stop(consuming.get()));
         });
     }
@@ -219,8 +219,8 @@ final class NodeStarter {
     private void startPeriodicTasks(MemberDirectory directory, ConsumerAdmin positions) {
         termination.thenRun(ProcessCrashDetector.start(() -> localNodes(directory.takeCrashed()), system)::close);
         termination.thenRun(StaleLockBreaker.start(() -> store.stats().stalled(), () -> neighbours(directory), system)::close);
-        termination.thenRun(NodeLook.start(cluster, readiness, entities, store, edge)::close);
-        termination.thenRun(PeriodicTask.every(COUNT_INTERVAL, "parvi-shards-look", entities::countShards, LOG)::close);
+        termination.thenRun(NodeMetricsUpdater.start(cluster, readiness, entities, store, httpServer)::close);
+        termination.thenRun(PeriodicTask.every(COUNT_INTERVAL, "parvi-shard-counter", entities::countShards, LOG)::close);
         termination.thenRun(ConsumerLag.start(cluster, positions)::close);
     }
 
@@ -235,8 +235,8 @@ final class NodeStarter {
             termination.complete();
             up.completeExceptionally(new IllegalStateException("the node has ended"));
         };
-        // This is not a termination callback, because these run in reverse order of registration, and one of them
-        // closes the store.
+        // This is not a termination callback,
+        // because these run in reverse order of registration, and one of them closes the store.
         var unused = system.getWhenTerminated().thenRunAsync(leave, Runnable::run);
         leaveAfterTimeout(leave);
     }
@@ -248,7 +248,7 @@ final class NodeStarter {
         bootstrap.start();
     }
 
-    /** Nodes find each other through their management ports, by addresses that certificates need not have. */
+    /** Nodes find each other through their management ports, at addresses that need not be in their certificates. */
     private void probeWith(TlsFolder folder) {
         Http.get(system).setDefaultClientHttpsContext(ConnectionContext.httpsClient(folder::peerEngine));
     }
@@ -280,6 +280,6 @@ final class NodeStarter {
             return CompletableFuture.completedFuture(Done.done());
         };
         CoordinatedShutdown.get(system)
-                .addTask(CoordinatedShutdown.PhaseActorSystemTerminate(), "leave-at-last", timed);
+                .addTask(CoordinatedShutdown.PhaseActorSystemTerminate(), "leave-after-timeout", timed);
     }
 }

@@ -4,8 +4,8 @@ import com.typesafe.config.Config;
 import java.net.InetSocketAddress;
 
 /**
- * Refuses ports that are open to the network although nobody has decided so. Only the overlay for production does, because on a developer's
- * machine everything works without sign-in.
+ * Refuses ports that are open to the network without an explicit setting. This applies only to the production overlay, because on a
+ * developer's machine everything works without sign-in.
  */
 final class OpenPortSettings {
     private OpenPortSettings() {}
@@ -28,7 +28,7 @@ final class OpenPortSettings {
                         + ": to signed-in, with parvi.security.issuer or parvi.security.tokens, or to open to let everyone in.");
     }
 
-    /** The default is the same as a value that somebody can choose, so only the origin tells them apart. */
+    /** The default is the same as a value that an operator can set, so only the origin distinguishes them. */
     private static boolean isDefault(Config config, String key) {
         return "reference.conf".equals(config.getValue(key).origin().resource());
     }

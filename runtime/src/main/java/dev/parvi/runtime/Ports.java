@@ -82,7 +82,7 @@ public final class Ports {
             var address = InetAddress.getByName(host).getHostAddress();
             return address.indexOf(':') < 0 ? address : "[" + address.replaceFirst("(^|:)(0(:|$)){2,}", "::") + "]";
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException(host + " is no IPv6 address", e);
+            throw new IllegalArgumentException(host + " is not an IPv6 address", e);
         }
     }
 }

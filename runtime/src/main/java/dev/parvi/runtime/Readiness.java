@@ -39,7 +39,7 @@ final class Readiness {
     }
 
     /** Checks whether the node is ready. Blocks for at most the timeout of one request. */
-    Verdict look() {
+    Verdict check() {
         if (isDraining) return Verdict.notReady("the node is draining");
         if (!isMember.getAsBoolean()) return Verdict.notReady("the node is not yet a member of the cluster");
         var verdict = roundTrip();
@@ -78,7 +78,7 @@ final class Readiness {
             return Verdict.notReady("an entity did not answer within " + timeout.toMillis() + " ms");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Verdict.notReady("the look was interrupted");
+            return Verdict.notReady("the check was interrupted");
         } catch (ExecutionException e) {
             return Verdict.notReady("the probe failed: " + e.getCause());
         }

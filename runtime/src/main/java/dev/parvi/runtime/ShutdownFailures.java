@@ -10,15 +10,15 @@ final class ShutdownFailures {
             CoordinatedShutdown.actorSystemTerminateReason(),
             StartFailure.of(
                     StartFailure.Exit.FAULT,
-                    "The node met an error that it cannot survive; it is in the output above."),
+                    "The node stopped after a fatal error; see the output above."),
             CoordinatedShutdown.clusterDowningReason(),
             StartFailure.of(
                     StartFailure.Exit.REMOVED,
-                    "The cluster continues without this node: it was unreachable for too long, or on the smaller side of a cut."),
+                    "The cluster continues without this node: it was unreachable for too long, or on the smaller side of a partition."),
             CoordinatedShutdown.clusterJoinUnsuccessfulReason(),
             StartFailure.of(
                     StartFailure.Exit.JOIN,
-                    "The cluster did not let this node in within parvi.node.formation.give-up-after."),
+                    "The cluster did not admit this node within parvi.node.formation.give-up-after."),
             CoordinatedShutdown.incompatibleConfigurationDetectedReason(),
             StartFailure.of(
                     StartFailure.Exit.JOIN,

@@ -107,12 +107,12 @@ public final class StateReplayer {
         /** Replays up to a revision, or up to the last event that is not after a time. */
         Moment to(long revision, @Nullable Instant time) {
             var timeMax = time == null ? SnapshotRange.ALL.timeMax() : time;
-            // Only the last event contains its time and its cause, so a snapshot before this event is preferred to one
-            // after it.
+            // Only the last event contains its time and its cause,
+            // so a snapshot before this event is preferred to one after it.
             restore(new SnapshotRange(0, Math.max(0, revision - 1), SnapshotRange.ALL.timeMin(), timeMax));
             while (pipeline.revision() < revision) {
                 if (System.nanoTime() - startedNanos > REPLAY_MAX.toNanos())
-                    throw new NotServing("the way to revision " + revision + " of " + name + " takes too long");
+                    throw new NotServing("the replay to revision " + revision + " of " + name + " takes too long");
                 var page = page(revision);
                 if (page.isEmpty()) {
                     if (restore(new SnapshotRange(revision, revision, SnapshotRange.ALL.timeMin(), timeMax))) break;
@@ -137,7 +137,7 @@ public final class StateReplayer {
 
         private IllegalArgumentException removed(long revision) {
             return new IllegalArgumentException("The events of " + name + " up to revision " + revision
-                    + " are no longer stored, nor is a snapshot that stands for them");
+                    + " are no longer stored, nor is a snapshot that replaces them");
         }
 
         private List<StoredEvent> page(long revision) {

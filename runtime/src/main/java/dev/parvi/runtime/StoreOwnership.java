@@ -13,24 +13,24 @@ import java.util.concurrent.TimeoutException;
  * would constantly stop the entities of the other.
  */
 public final class StoreOwnership {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private StoreOwnership() {}
 
     /**
      * Claims a store that has no owner. Throws {@link StartFailure} if it belongs to another cluster.
      *
-     * @param patience how long to wait for a store that does not respond yet
+     * @param timeout how long to wait for a store that does not respond yet
      */
-    static void require(EventStore store, NodeSettings settings, MemberDirectory directory, Duration patience) {
+    static void require(EventStore store, NodeSettings settings, MemberDirectory directory, Duration timeout) {
         var own = name(settings, directory);
-        var claim = claim(store, own, settings.host(), patience);
+        var claim = claim(store, own, settings.host(), timeout);
         if (claim.cluster().equals(own)) return;
         throw StartFailure.of(
                 StartFailure.Exit.MACHINE,
                 "The store belongs to the cluster \"" + claim.cluster() + "\", which claimed it from "
                         + claim.host()
-                        + " on " + claim.since() + "; this node is of \"" + own
+                        + " on " + claim.since() + "; this node belongs to \"" + own
                         + "\". Give it another store, or, when no node of \"" + claim.cluster()
                         + "\" runs any more, take it over with parvi store take-over.");
     }
@@ -46,9 +46,9 @@ public final class StoreOwnership {
         return settings.cluster().isEmpty() ? directory.clusterName() : settings.cluster();
     }
 
-    private static ClusterClaim claim(EventStore store, String own, String host, Duration patience) {
+    private static ClusterClaim claim(EventStore store, String own, String host, Duration timeout) {
         try {
-            return UnusableStore.retryFor(() -> claim(store, own, host, false), patience);
+            return UnusableStore.retryFor(() -> claim(store, own, host, false), timeout);
         } catch (UnusableStore failure) {
             throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(failure.getMessage()));
         }
@@ -56,12 +56,12 @@ public final class StoreOwnership {
 
     private static ClusterClaim claim(EventStore store, String cluster, String host, boolean takesOver) {
         try {
-            return store.claim(cluster, host, takesOver).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return store.claim(cluster, host, takesOver).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException failure) {
             var cause = failure.getCause() == null ? failure : failure.getCause();
-            throw new UnusableStore("the store does not say whose it is: " + cause.getMessage(), cause);
-        } catch (TimeoutException silence) {
-            throw new UnusableStore("the store did not say within " + PATIENCE_SECONDS + " s whose it is", silence);
+            throw new UnusableStore("the owner of the store cannot be read: " + cause.getMessage(), cause);
+        } catch (TimeoutException timedOut) {
+            throw new UnusableStore("the store did not return its owner within " + TIMEOUT_SECONDS + " s", timedOut);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw StartFailure.of(StartFailure.Exit.FAULT, "The node was stopped while it opened its store.");

@@ -22,13 +22,13 @@ final class StoredSchemas {
      * Compares the entity types of this node with the store, and records them there. Throws {@link StartFailure} if stored events would be
      * misread, unless the settings accept it.
      *
-     * @param patience how long to wait for a store that does not respond yet
+     * @param timeout how long to wait for a store that does not respond yet
      * @return the entity types in the store that this node does not serve, each with the most similar name of one that it does
      */
     static Map<String, String> require(
-            EventStore store, List<EntityType<?, ?>> types, NodeSettings settings, Duration patience) {
+            EventStore store, List<EntityType<?, ?>> types, NodeSettings settings, Duration timeout) {
         try {
-            return UnusableStore.retryFor(() -> require(store, types, settings.acceptedChanges()), patience);
+            return UnusableStore.retryFor(() -> require(store, types, settings.acceptedChanges()), timeout);
         } catch (UnusableStore failure) {
             throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(failure.getMessage()));
         }

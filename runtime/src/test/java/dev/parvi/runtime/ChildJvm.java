@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A JVM of its own. Ended, whatever happens, when closed. */
+/** A child JVM. Closing it always terminates the process. */
 public final class ChildJvm implements AutoCloseable {
     private final Process process;
     private final Path out;
@@ -25,7 +25,7 @@ public final class ChildJvm implements AutoCloseable {
         return start(folder, List.of("-cp", System.getProperty("java.class.path")), main, arguments);
     }
 
-    /** @param options of the JVM, with the class path */
+    /** @param options the options of the JVM, including the class path */
     public static ChildJvm start(Path folder, List<String> options, Class<?> main, String... arguments) {
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -60,12 +60,12 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     public void requireAlive() {
-        if (!isAlive()) throw new AssertionError("ended with " + process.exitValue() + "; it said\n" + out() + err());
+        if (!isAlive()) throw new AssertionError("ended with " + process.exitValue() + "; its output was\n" + out() + err());
     }
 
     public int awaitExit(Duration atMost) throws InterruptedException {
         if (!process.waitFor(atMost.toSeconds(), TimeUnit.SECONDS)) {
-            throw new AssertionError("still running; it said\n" + out() + err());
+            throw new AssertionError("still running; its output was\n" + out() + err());
         }
         return process.exitValue();
     }
@@ -79,7 +79,7 @@ public final class ChildJvm implements AutoCloseable {
         new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start().waitFor();
     }
 
-    /** SIGTERM. */
+    /** Sends SIGTERM. */
     public void terminate() {
         process.destroy();
     }

@@ -35,7 +35,7 @@ class ConfigLayersTest {
     }
 
     @Test
-    void defaults_may_refer_to_system_properties_which_are_no_settings() throws IOException {
+    void defaults_may_refer_to_system_properties_which_are_not_settings() throws IOException {
         var effective = ConfigLayers.of(Map.of(), List.of(write("pekko.who = ${user.name}")), Map.of())
                 .effective();
 
@@ -51,7 +51,7 @@ class ConfigLayersTest {
         "100, local, 8584ms, default for 100 nodes",
         "10, production, 8584ms, default for 10 nodes"
     })
-    void who_expects_many_nodes_waits_longer_for_news_to_spread(
+    void larger_clusters_wait_longer_for_gossip_to_spread(
             String nodes, String overlay, String time, String origin) {
         var layers = ConfigLayers.of(
                 Map.of(), List.of(), Map.of("parvi.node.formation.nodes", nodes, "parvi.node.overlay", overlay));
@@ -76,7 +76,7 @@ class ConfigLayersTest {
     }
 
     @Test
-    void the_overlay_chosen_in_a_file_stands_below_that_file() throws IOException {
+    void a_file_overrides_the_overlay_that_it_selects() throws IOException {
         var layers = ConfigLayers.of(
                 Map.of(), List.of(write("parvi.node { overlay = production, drain.notice = 9s }")), Map.of());
         assertThat(layers.settings())
@@ -113,17 +113,17 @@ class ConfigLayersTest {
     }
 
     @Test
-    void a_mistyped_variable_is_named_with_the_nearest() {
+    void a_mistyped_variable_is_reported_with_a_suggestion() {
         assertThat(ConfigLayers.warnings(Map.of("PARVI_HTTP_PROT", "1", "PARVI_MANAGEMENT_PORT", "9080")))
                 .containsExactly(
-                        "The environment variable PARVI_HTTP_PROT is no setting and has no effect;"
+                        "The environment variable PARVI_HTTP_PROT is not a setting and has no effect;"
                                 + " did you mean PARVI_HTTP_PORT?",
-                        "The environment variable PARVI_MANAGEMENT_PORT is no setting and has no effect;"
+                        "The environment variable PARVI_MANAGEMENT_PORT is not a setting and has no effect;"
                                 + " did you mean PARVI_NODE_MANAGEMENT_PORT?");
     }
 
     @Test
-    void variables_of_settings_of_the_launcher_and_of_kubernetes_are_no_mistakes() {
+    void variables_of_settings_of_the_launcher_and_of_kubernetes_cause_no_warning() {
         var environment = Map.of(
                 "PATH", "/bin",
                 "PARVI_HTTP_PORT", "1",

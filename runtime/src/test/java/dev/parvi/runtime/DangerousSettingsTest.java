@@ -37,7 +37,7 @@ class DangerousSettingsTest {
 
     @ParameterizedTest
     @MethodSource("keys")
-    void is_refused_by_name_and_with_a_reason(String key) {
+    void a_dangerous_setting_is_refused_with_its_name_and_a_reason(String key) {
         assertThat(DANGEROUS_VALUES).containsKey(key);
         assertThatThrownBy(() -> DangerousSettings.refuse(config(Map.of(key, DANGEROUS_VALUES.get(key)))))
                 .isInstanceOf(StartFailure.class)

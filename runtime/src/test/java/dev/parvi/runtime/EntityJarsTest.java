@@ -18,7 +18,7 @@ class EntityJarsTest {
     Path folder;
 
     @Test
-    void what_is_in_a_jar_can_be_read_after_it_was_replaced() throws IOException {
+    void the_content_of_a_jar_can_be_read_after_it_was_replaced() throws IOException {
         var jar = jar("old");
         try (var jars = EntityJars.copy(List.of(jar.getParent()), folder.resolve("data"))) {
             var loader = EntityCatalog.loader(jars.folders());
@@ -35,7 +35,7 @@ class EntityJarsTest {
         var folders = List.of(jar("old").getParent());
         var data = folder.resolve("data");
         var copies = data.resolve("entity-jars");
-        // As a process leaves it that was killed: nobody has the lock.
+        // Simulates the copy of a killed process: the lock is not held.
         Files.createDirectories(copies.resolve("crashed/0"));
         Files.createFile(copies.resolve("crashed/0/entities.jar"));
         Files.createFile(copies.resolve("crashed.lock"));
@@ -49,7 +49,7 @@ class EntityJarsTest {
         assertThat(copies).isEmptyDirectory();
     }
 
-    /** After a signal, the thread that drains the node and the main thread come to their end together. */
+    /** After a signal, the thread that drains the node and the main thread finish at the same time. */
     @Test
     void two_threads_may_close_it_at_once() throws IOException {
         jar("one of many");

@@ -47,7 +47,7 @@ class MemberDirectoryTest {
         }
     }
 
-    /** All nodes of a process look at the same time, which one lock does not bear. */
+    /** All nodes of a process check at the same time, but a file lock does not allow concurrent attempts within a process. */
     @Test
     void a_crashed_node_in_a_running_process_is_reported_once() {
         for (var round = 0; round < 200; round++) {
@@ -55,13 +55,13 @@ class MemberDirectoryTest {
             var crashed = directory.join(THERE);
             assertThat(directory.takeCrashed()).isEmpty();
             crashed.abandon();
-            assertThat(directory.takeCrashed()).as("told to itself").isEmpty();
+            assertThat(directory.takeCrashed()).as("crashes reported to the node itself").isEmpty();
             var together = new CountDownLatch(4);
-            var told = IntStream.range(0, 4)
+            var reported = IntStream.range(0, 4)
                     .mapToObj(node -> CompletableFuture.supplyAsync(
                             () -> takeCrashed(together), command -> new Thread(command).start()))
                     .toList();
-            assertThat(told.stream().flatMap(found -> found.join().stream())).containsExactly(THERE);
+            assertThat(reported.stream().flatMap(found -> found.join().stream())).containsExactly(THERE);
             assertThat(directory.live()).isEmpty();
         }
     }
@@ -85,25 +85,25 @@ class MemberDirectoryTest {
     }
 
     @Test
-    void what_a_version_before_has_written_is_read() {
+    void an_entry_of_an_earlier_version_is_read() {
         assertThat(Member.fromText("1\n127.0.0.1:9081\npekko://parvi@127.0.0.1:1\n-7\n"))
                 .contains(HERE);
     }
 
-    /** Containers that share a folder may number their processes alike. */
+    /** Containers that share a folder may have the same process IDs. */
     @Test
-    void a_process_is_known_by_its_number_and_its_beginning() {
+    void a_process_is_identified_by_its_id_and_start_time() {
         var here = Member.here(HERE.contactPoint(), HERE.address(), HERE.uid());
-        var namesake =
+        var samePid =
                 new Member(here.pid(), here.startedMillis() - 60_000, here.contactPoint(), here.address(), here.uid());
         assertThat(Member.fromText(here.toText())).contains(here);
         assertThat(here.isOfThisSystem()).isTrue();
-        assertThat(namesake.isOfThisSystem()).isFalse();
+        assertThat(samePid.isOfThisSystem()).isFalse();
         assertThat(HERE.isOfThisSystem()).isFalse();
     }
 
     @Test
-    void looking_at_the_list_never_gives_up_a_lock() {
+    void listing_the_members_never_releases_a_lock() {
         var directory = MemberDirectory.in(folder);
         try (var own = directory.join(HERE);
                 var founding = directory.tryFound().orElseThrow();
@@ -121,7 +121,7 @@ class MemberDirectoryTest {
     }
 
     @Test
-    void the_right_to_found_passes_on_when_its_holder_is_killed() throws InterruptedException {
+    void the_founder_lock_is_released_when_its_holder_is_killed() throws InterruptedException {
         var directory = MemberDirectory.in(folder);
         try (var child = ChildJvm.start(folder, Holder.class, folder.toString())) {
             await().atMost(Duration.ofSeconds(30)).until(() -> directory.live().contains(THERE));
@@ -145,7 +145,7 @@ class MemberDirectoryTest {
         }
     }
 
-    /** Says what another process sees. */
+    /** Prints the directory as another process sees it. */
     static final class Watcher {
         public static void main(String[] arguments) throws InterruptedException {
             var directory = MemberDirectory.in(Path.of(arguments[0]));

@@ -137,9 +137,9 @@ class NodeSettingsTest {
 
     @ParameterizedTest
     @CsvSource({"dns, _management._tcp.nodes.svc", "kubernetes, 'app.kubernetes.io/name=parvi,tier=one'"})
-    void a_list_needs_the_number_of_nodes_and_takes_the_place_of_contact_points(String key, String list) {
+    void external_discovery_needs_the_number_of_nodes_and_excludes_contact_points(String key, String list) {
         var listed = Map.of("parvi.node.formation." + key, list);
-        assertThat(refusal(listed)).contains("parvi.node.formation.nodes must say how many", "formation." + key);
+        assertThat(refusal(listed)).contains("parvi.node.formation.nodes must specify how many", "formation." + key);
         var five = new HashMap<>(listed);
         five.put("parvi.node.formation.nodes", "5");
         assertThat(settings(five).formation().required()).isEqualTo(3);
@@ -151,16 +151,16 @@ class NodeSettingsTest {
         both.put("parvi.node.formation.nodes", "3");
         both.put("parvi.node.formation.contact-points", "[\"a:1\"]");
         assertThat(refusal(both))
-                .startsWith("parvi.node.formation.contact-points and parvi.node.formation." + key + " each say where");
+                .startsWith("parvi.node.formation.contact-points and parvi.node.formation." + key + " each specify where");
     }
 
     @Test
-    void only_one_list_is_asked() {
+    void only_one_discovery_method_is_allowed() {
         assertThat(refusal(Map.of(
                         "parvi.node.formation.dns", "_management._tcp.nodes.svc",
                         "parvi.node.formation.kubernetes", "app=parvi",
                         "parvi.node.formation.nodes", "3")))
-                .contains("formation.dns and parvi.node.formation.kubernetes each say where");
+                .contains("formation.dns and parvi.node.formation.kubernetes each specify where");
     }
 
     private static String refusal(Map<String, String> values) {
@@ -173,7 +173,7 @@ class NodeSettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"local", "production", "test"})
-    void every_overlay_makes_settings_that_no_rule_refuses(String overlay) {
+    void every_overlay_results_in_valid_settings(String overlay) {
         var config = ConfigLayers.of(Map.of(), List.of(), Map.of("parvi.node.overlay", overlay))
                 .effective();
         NodeSettings.from(config);

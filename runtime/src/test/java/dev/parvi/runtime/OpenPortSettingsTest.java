@@ -21,7 +21,7 @@ class OpenPortSettingsTest {
     private static final String OPERATORS = PRODUCTION + "parvi.node.management.host=0.0.0.0 ";
 
     @Test
-    void in_production_an_open_port_is_refused_with_both_ways_out() {
+    void in_production_an_open_port_is_refused_with_both_solutions() {
         assertThatThrownBy(() -> start(CLIENTS))
                 .isInstanceOf(StartFailure.class)
                 .hasMessage(
@@ -44,7 +44,7 @@ class OpenPortSettingsTest {
                 PRODUCTION + "parvi.http.host=10.0.0.7",
                 PRODUCTION + "parvi.http.host=::"
             })
-    void a_decision_about_one_port_is_none_about_the_other(String settings) {
+    void the_setting_for_one_port_does_not_open_the_other(String settings) {
         assertThatThrownBy(() -> start(settings)).hasMessageContaining(" must be set, because ");
     }
 

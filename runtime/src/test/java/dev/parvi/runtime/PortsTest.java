@@ -19,7 +19,7 @@ class PortsTest {
         "2001:db8:0:0:1:0:0:1, [2001:db8::1:0:0:1]:9080",
         "1:2:3:4:5:6:0:0, [1:2:3:4:5:6::]:9080"
     })
-    void an_ipv6_address_stands_in_brackets_and_has_one_spelling(String host, String expected) {
+    void an_ipv6_address_is_in_brackets_and_has_one_spelling(String host, String expected) {
         assertThat(Ports.hostAndPort(host, 9080)).isEqualTo(expected);
     }
 

@@ -33,7 +33,7 @@ final class SettingsReference {
             "parvi.console",
             "parvi.pekko-journal");
 
-    /** Parts of Pekko's plugins, which nobody needs to set. */
+    /** Parts of Pekko's plugins, which users do not need to set. */
     private static final List<String> HIDDEN = List.of("parvi.journal.", "parvi.snapshot-store.");
 
     private final Map<String, ConfigValue> values = new TreeMap<>();

@@ -11,27 +11,27 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class SingleFlightTest {
-    private final AtomicInteger looks = new AtomicInteger();
+    private final AtomicInteger queries = new AtomicInteger();
 
     @Test
-    void who_asks_while_a_look_is_on_its_way_waits_for_that_one() {
+    void concurrent_callers_share_the_query_in_flight() {
         var answer = new CompletableFuture<Integer>();
         var shared = new SingleFlight<>(() -> {
-            looks.incrementAndGet();
+            queries.incrementAndGet();
             return answer;
         });
         var one = CompletableFuture.supplyAsync(shared::take);
         var other = CompletableFuture.supplyAsync(shared::take);
-        await().atMost(Duration.ofMinutes(1)).until(() -> looks.get() == 1);
+        await().atMost(Duration.ofMinutes(1)).until(() -> queries.get() == 1);
         answer.complete(7);
         assertThat(one.join()).isEqualTo(7);
         assertThat(other.join()).isEqualTo(7);
-        assertThat(looks).hasValue(1);
+        assertThat(queries).hasValue(1);
     }
 
     @Test
     void an_old_result_is_not_returned_again() {
-        var shared = new SingleFlight<>(() -> CompletableFuture.completedFuture(looks.incrementAndGet()));
+        var shared = new SingleFlight<>(() -> CompletableFuture.completedFuture(queries.incrementAndGet()));
         assertThat(shared.take()).isEqualTo(1);
         await().atMost(Duration.ofMinutes(1)).until(() -> shared.take() == 2);
     }

@@ -41,7 +41,7 @@ class StateViewTest {
     }
 
     @Test
-    void a_message_without_values_is_seen_to_come_and_go() {
+    void adding_or_removing_an_empty_message_is_a_change() {
         var list =
                 Value.newBuilder().setListValue(ListValue.getDefaultInstance()).build();
         var struct =
@@ -52,7 +52,7 @@ class StateViewTest {
     }
 
     @Test
-    void zeros_are_shown_and_what_is_packed_is_not() {
+    void zeros_are_shown_and_packed_messages_are_not() {
         var packed = Option.newBuilder().setName("n").setValue(Any.pack(StringValue.of("secret")));
 
         assertThat(StateView.of(packed.build()).json()).isEqualTo("{\"name\":\"n\"}");

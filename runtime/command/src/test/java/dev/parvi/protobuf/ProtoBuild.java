@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Does what the build of a project does with its {@code .proto} file, in the JVM of the test. */
+/** Compiles a {@code .proto} file as the build of a project does, in the JVM of the test. */
 public final class ProtoBuild {
     private static final Path PROTOC = Path.of("target", "protobuf-maven-plugin");
     private static final List<String> IMPORTS =

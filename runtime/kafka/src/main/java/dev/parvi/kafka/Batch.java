@@ -65,7 +65,7 @@ final class Batch {
         return end.isDone() && !isIncomplete;
     }
 
-    /** Waits until nothing is in progress, but not for long. */
+    /** Waits until nothing is in progress, with a short timeout. */
     void awaitEnd(Duration atMost) {
         end.copy()
                 .completeOnTimeout(null, atMost.toMillis(), TimeUnit.MILLISECONDS)

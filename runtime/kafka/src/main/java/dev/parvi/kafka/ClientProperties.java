@@ -59,7 +59,7 @@ final class ClientProperties {
             var reason = FIXED.get(key);
             if (reason != null) throw new IllegalArgumentException(name(key) + " cannot be set: " + reason);
             if (!known.contains(key))
-                LOG.warn("{} is no setting of Kafka's clients; only plug-ins can use it", name(key));
+                LOG.warn("{} is not a setting of Kafka's clients; only plug-ins can use it", name(key));
         }
         check(ProducerConfig.configDef());
         check(ConsumerConfig.configDef());
@@ -101,11 +101,11 @@ final class ClientProperties {
 
     Map<String, Object> ofProducer() {
         var all = new HashMap<String, Object>();
-        // An event that cannot be written is delivered again, after others had their turn.
+        // An event that cannot be written is delivered again, after the other waiting events.
         all.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);
         all.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
         all.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 30_000);
-        // Each entity waits for its record, so records gather while others are on their way.
+        // Each entity waits for its record, so records accumulate while others are in flight.
         all.put(ProducerConfig.LINGER_MS_CONFIG, 0);
         addOwn(all, ProducerConfig.configNames());
         all.put(ProducerConfig.ACKS_CONFIG, "all");

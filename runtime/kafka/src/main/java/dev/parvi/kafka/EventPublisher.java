@@ -57,7 +57,7 @@ class EventPublisher<E extends Message> extends EventConsumer<E> {
         send(kind, value.get(), context);
     }
 
-    /** A record without a value makes a compacted topic forget the entity. */
+    /** A record without a value removes the entity from a compacted topic. */
     @Override
     protected void deleted(EventContext context) {
         send(Tombstone.getDescriptor().getFullName(), null, context);

@@ -195,7 +195,7 @@ final class EventTransactions implements TransactionalConsumer.Session {
 
     private record Entry(ProducerRecord<byte[], byte[]> record, CompletableFuture<Void> result) {}
 
-    /** What the partitions have said about the records of a transaction. */
+    /** The responses of the partitions to the records of a transaction. */
     private static final class SentRecords {
         private final Map<TopicPartition, Long> first = new ConcurrentHashMap<>();
         private final Map<Integer, Long> ends = new ConcurrentHashMap<>();

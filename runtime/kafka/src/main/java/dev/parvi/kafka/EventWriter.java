@@ -5,6 +5,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** Writes the records of events. Thread-safe. */
 interface EventWriter {
-    /** Completes when all replicas in sync have the record. */
+    /** Completes when all in-sync replicas have the record. */
     CompletableFuture<Void> write(ProducerRecord<byte[], byte[]> record);
 }

@@ -7,7 +7,7 @@ import dev.parvi.runtime.Connector;
 import java.util.List;
 import java.util.Optional;
 
-/** Connects a node to Kafka if its settings say so. Loads no class of Kafka otherwise. */
+/** Connects a node to Kafka if its settings name a topic. Loads no class of Kafka otherwise. */
 public final class KafkaConnector implements Connector {
     @Override
     public Optional<Connection> of(Config config, HttpSettings http, List<Entity<?, ?>> entities) {

@@ -20,7 +20,7 @@ import org.apache.kafka.common.errors.RetriableException;
 final class Membership implements ConsumerRebalanceListener, AutoCloseable {
     private static final int RECORDS_MAX = 1_000;
     private static final Duration POLL = Duration.ofMillis(500);
-    /** While batches are in progress, which must be committed soon after their end. */
+    /** Applies while batches are in progress, because they must be committed soon after they end. */
     private static final Duration POLL_BUSY = Duration.ofMillis(10);
 
     private static final Duration COMMIT_MAX = Duration.ofSeconds(2);

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open transactions of a topic, as its partitions see them. Kafka confirms a commit before the partitions know of it, and Kafka 4.4 never tells
- * those that have no leader at that moment. Readers would then wait forever, and the end of the producer's next transaction would also decide
- * about these records.
+ * The open transactions of a topic, as its partitions see them. Kafka confirms a commit before the partitions know of it, and Kafka 4.4
+ * never notifies those that have no leader at that moment. Readers would then wait forever, and the end of the producer's next transaction
+ * would also decide about these records.
  */
 final class OpenTransactions implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenTransactions.class);
@@ -92,8 +92,8 @@ final class OpenTransactions implements AutoCloseable {
      */
     void awaitEnd(Map<TopicPartition, Long> first) {
         var end = System.nanoTime() + END_MAX.toNanos();
-        // The coordinator waits for the replicas, unless a partition has no leader. So it must be asked before the
-        // partitions.
+        // The coordinator waits for the replicas, unless a partition has no leader.
+        // So it must be asked before the partitions.
         while (!isComplete() || isOpen(first)) {
             if (System.nanoTime() > end)
                 throw new IllegalStateException("Kafka has left a transaction open in one of " + first.keySet());

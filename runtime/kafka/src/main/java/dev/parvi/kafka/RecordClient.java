@@ -20,7 +20,7 @@ import java.util.function.Function;
  * the record, so that a repetition has no second effect.
  *
  * @param key identifies the record
- * @param isOwner whether another node certainly has not got the partition yet
+ * @param isOwner whether another node has certainly not received the partition yet
  * @param sentTo the number of commands for each entity
  */
 record RecordClient(

@@ -27,7 +27,7 @@ interface RecordMapping {
     /**
      * The work for one record.
      *
-     * @param order identifies the works that must run one after the other
+     * @param order identifies the tasks that must run one after the other
      */
     record Work(String order, Sender sender) {}
 

@@ -39,11 +39,11 @@ final class RecordReceiver implements Runnable {
                     while (!isStopped(Duration.ZERO)) membership.advance();
                 } catch (KafkaException failure) {
                     LOG.warn(
-                            "Records of Kafka cannot be received; this is tried again: {}",
+                            "Kafka records cannot be received; retrying: {}",
                             KafkaFailures.explain(failure));
                     if (isStopped(PAUSE)) return;
                 } catch (RuntimeException | Error failure) {
-                    LOG.warn("Records of Kafka cannot be received; this is tried again", failure);
+                    LOG.warn("Kafka records cannot be received; retrying", failure);
                     if (isStopped(PAUSE)) return;
                 }
             }

@@ -71,7 +71,7 @@ final class WrittenEvents implements AutoCloseable {
             committed.assign(last.keySet());
             last.forEach((partition, end) ->
                     committed.seek(partition, Math.min(end, stored.getOffsetsOrDefault(partition.partition(), 0))));
-            // An open transaction of another worker holds back the records behind it until it ends.
+            // An open transaction of another worker blocks the records after it until it ends.
             var progress = System.nanoTime();
             while (last.entrySet().stream().anyMatch(end -> committed.position(end.getKey()) < end.getValue())) {
                 var records = committed.poll(POLL);
@@ -118,7 +118,7 @@ final class WrittenEvents implements AutoCloseable {
     private KafkaConsumer<byte[], byte[]> reader(String isolation) {
         var all = new HashMap<>(properties);
         all.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, isolation);
-        // The first records behind the stored offsets may have been deleted.
+        // The first records after the stored offsets may have been deleted.
         all.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
         all.merge(ConsumerConfig.CLIENT_ID_CONFIG, isolation, (id, added) -> id + "-" + added);
         return new KafkaConsumer<>(all, new ByteArrayDeserializer(), new ByteArrayDeserializer());

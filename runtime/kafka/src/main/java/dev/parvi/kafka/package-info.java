@@ -7,7 +7,7 @@
  *
  * <p><b>Exactly once out.</b> The position of a consumer is in Parvi's store, so a Kafka transaction cannot contain it. Instead, a worker first
  * takes over the transactional id of its predecessor, which can then write nothing more, and after that reads the position. What the predecessor
- * has written since is in the topic, behind the offsets that were stored with the position ({@code WrittenEvents}). The worker reads these
+ * has written since is in the topic, after the offsets that were stored with the position ({@code WrittenEvents}). The worker reads these
  * records, and skips their events when it gets them again.
  *
  * <p><b>In.</b> The nodes are one consumer group. A {@code Membership} reads a batch of records from each partition, and the next batch when

@@ -34,7 +34,7 @@ class ExactlyOnceIT {
 
     @Tag("long")
     @Test
-    void on_postgres_too() {
+    void each_event_is_in_the_topic_once_on_postgres_too() {
         assumeTrue(PostgresServer.missing().isEmpty(), PostgresServer.missing());
         try (var server = PostgresServer.startNew()) {
             killNodes(List.of(

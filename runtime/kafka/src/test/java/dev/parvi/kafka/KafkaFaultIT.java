@@ -69,7 +69,7 @@ class KafkaFaultIT {
         assertThat(checker.refused()).as("dead letters").isPositive();
     }
 
-    /** A control: the checker must find records that are applied twice. */
+    /** A negative control: the checker must find records that are applied twice. */
     @Test
     void records_without_idempotency_keys_are_applied_twice() throws Exception {
         var checker = run(CONTROL_TIME, "{topic = deposits, handler = \"" + Careless.class.getName() + "\"}");

@@ -30,14 +30,14 @@ final class ClientApiProxy {
     private static final List<String> RETURNED =
             List.of("Content-Type", "ETag", "Idempotency-Key", "Idempotency-Replayed", "Retry-After");
 
-    private final URI edge;
+    private final URI clientUrl;
     private final TlsSettings tls;
     /** Created on first use, because its threads end only some time after the last request. */
     private @Nullable HttpClient client;
 
-    ClientApiProxy(URI edge, TlsSettings tls) {
+    ClientApiProxy(URI clientUrl, TlsSettings tls) {
         this.tls = tls;
-        this.edge = edge;
+        this.clientUrl = clientUrl;
     }
 
     private synchronized HttpClient client() {
@@ -59,8 +59,8 @@ final class ClientApiProxy {
             return Answer.problem(400, "invalid-path", "The path must start with " + PREFIX + "/ without escapes.");
         try {
             return toAnswer(
-                    client().send(toEdge(request, path.substring(PREFIX.length())), BodyHandlers.ofByteArray()));
-        } catch (IOException silent) {
+                    client().send(toClientPort(request, path.substring(PREFIX.length())), BodyHandlers.ofByteArray()));
+        } catch (IOException unavailable) {
             return Answer.problem(
                     502,
                     "no-answer",
@@ -71,14 +71,14 @@ final class ClientApiProxy {
         }
     }
 
-    private HttpRequest toEdge(Request request, String path) {
+    private HttpRequest toClientPort(Request request, String path) {
         var query = request.uri().getRawQuery();
-        var onward = HttpRequest.newBuilder(URI.create(edge + path + (query == null ? "" : "?" + query)))
+        var forwarded = HttpRequest.newBuilder(URI.create(clientUrl + path + (query == null ? "" : "?" + query)))
                 .timeout(WAIT_MAX)
                 .header("Accept", "application/json")
                 .method(request.method(), BodyPublishers.ofByteArray(request.body()));
-        for (var name : FORWARDED) request.header(name).ifPresent(value -> onward.header(name, value));
-        return onward.build();
+        for (var name : FORWARDED) request.header(name).ifPresent(value -> forwarded.header(name, value));
+        return forwarded.build();
     }
 
     /** Only JSON is forwarded, because pages and images of the client port would have the console's origin and its permissions. */

@@ -20,13 +20,13 @@ public final class Console {
 
     /**
      * @param version the version to show
-     * @param edge the URL of the client port, without a trailing slash
+     * @param clientUrl the URL of the client port, without a trailing slash
      * @param tls the TLS settings of the client port
      */
-    public Console(ConsoleSettings settings, String version, URI edge, TlsSettings tls) {
+    public Console(ConsoleSettings settings, String version, URI clientUrl, TlsSettings tls) {
         this.settings = settings;
         this.version = version;
-        this.proxy = new ClientApiProxy(edge, tls);
+        this.proxy = new ClientApiProxy(clientUrl, tls);
     }
 
     public void addTo(ManagementServer server) {

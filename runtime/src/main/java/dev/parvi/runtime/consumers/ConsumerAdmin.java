@@ -29,8 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Shows and changes the positions of consumers in the store. A running worker notices a change by the fence of its position, on whatever node it
- * runs.
+ * Shows and changes the positions of consumers in the store. A running worker notices a change by the fencing check of its position, on
+ * whatever node it runs.
  */
 public final class ConsumerAdmin {
     private static final int PAGE = 500;
@@ -41,7 +41,7 @@ public final class ConsumerAdmin {
 
     private final List<EventConsumer<?>> consumers;
     private final EventStore store;
-    /** By worker. The next reading continues there, because the events of other types can be many. */
+    /** The scanned range of each worker. The next read continues after it, because there may be many events of other types. */
     private final Map<String, Scanned> scanned = new ConcurrentHashMap<>();
 
     public ConsumerAdmin(List<EventConsumer<?>> consumers, EventStore store) {
@@ -90,7 +90,7 @@ public final class ConsumerAdmin {
         return view.build();
     }
 
-    /** Returns the time of the first event behind the cursor, or the maximum if there is none. */
+    /** Returns the time of the first event after the cursor, or the maximum if there is none. */
     private long oldest(EventConsumer<?> consumer, Slices slices, String cursor) {
         var worker = consumer.name() + "/" + slices.first();
         var known = scanned.get(worker);
@@ -204,8 +204,8 @@ public final class ConsumerAdmin {
     }
 
     /**
-     * Moves a consumer to the first event or behind the last one. Held entities are released. Without a mark, consumers with transactions do not
-     * skip events that they have handled.
+     * Moves a consumer to the first event or past the last one. Held entities are released. Without a mark, consumers with transactions do
+     * not skip events that they have handled.
      *
      * @param toEnd whether to leave out all events that are stored now
      */

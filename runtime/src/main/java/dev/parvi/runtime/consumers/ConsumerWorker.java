@@ -49,7 +49,7 @@ final class ConsumerWorker implements Runnable {
     private final ConsumerMetrics metrics;
     private final TimerSender timers;
     private final HeldEntities held = new HeldEntities();
-    /** The deliveries that are running. Entities with slow ones are held, so that the others can go on. */
+    /** The deliveries that are running. Entities with slow ones are held, so that the others can continue. */
     private final Map<String, CompletableFuture<Deliverer.Result>> slow = new LinkedHashMap<>();
     /** Deliveries from before the position was read again. Their results no longer count, but later deliveries of their entities wait. */
     private final Map<String, CompletableFuture<Deliverer.Result>> outdated = new HashMap<>();
@@ -117,15 +117,15 @@ final class ConsumerWorker implements Runnable {
         timers.pause();
         positions.close();
         session.close();
-        // Before the position is read, because an earlier session could still handle events behind it.
+        // This precedes reading the position, because an earlier session could still handle events after it.
         session = TransactionalConsumer.begin(consumer, slices.first() + "-" + slices.last());
         positions = positions.reopened();
         deliverer = deliverer.with(session.consumer(), positions);
         outdated.putAll(slow);
         slow.clear();
         var position = positions.read();
-        // The session may abort what an earlier one believes to be handled, which must then no longer store its
-        // position.
+        // The session may abort what an earlier one believes to be handled,
+        // which must then no longer store its position.
         if (consumer instanceof TransactionalConsumer)
             position.ifPresent(known -> write(known.getCursor(), known.getHeldList(), known.getMark()));
         store.timers().recover(positions.entity());
@@ -139,7 +139,7 @@ final class ConsumerWorker implements Runnable {
                 : position.map(ConsumerPosition::getCursor)
                         .filter(known -> !isLost)
                         .orElse("");
-        // Before the first delivery: without this mark, a later session would not find what this one has handled.
+        // The mark is stored before the first delivery, or a later session would not find what this one has handled.
         if (position.isEmpty() || isLost || consumer instanceof TransactionalConsumer) write(cursor, held.all(), mark);
         isLost = false;
         storedNanos = System.nanoTime();
@@ -169,7 +169,7 @@ final class ConsumerWorker implements Runnable {
         metrics.showHeld(held.size());
         timers.delayOnly(held.waiting());
         timers.onChanged(changes);
-        // Before, a stored event might still cancel a timer.
+        // Timers resume only after the worker has caught up, because a stored event might still cancel one.
         var handledMillis = page.isLast() && !isFull ? begunMillis - page.delayMillis() : lastMillis(page);
         if (handledMillis > System.currentTimeMillis() - RECENT.toMillis()) timers.resume(handledMillis);
         if (!page.isLast()) return true;
@@ -279,8 +279,8 @@ final class ConsumerWorker implements Runnable {
     }
 
     /**
-     * Delivers a part of the waiting events of a held entity from its history. If there are more, the entity stays in the list. Events behind the
-     * cursor are left to the feed, because a worker that reads the position again would repeat them.
+     * Delivers a part of the waiting events of a held entity from its history. If there are more, the entity stays in the list. Events
+     * after the cursor are left to the feed, because a worker that reads the position again would repeat them.
      */
     private Deliverer.Result catchUp(HeldEntity entity, Deliverer current) {
         var name = entity.getEntity();

@@ -50,7 +50,7 @@ public final class Consumers {
     private final EventStore store;
     private final EntityClient client;
     private final Map<String, EntityType<?, ?>> types;
-    /** By consumer: one whose system does not respond must not delay the others. */
+    /** Separate for each consumer: one whose system does not respond must not delay the others. */
     private final Map<String, ExecutorService> deliveries = new HashMap<>();
 
     private final ExecutorService threads = Executors.newCachedThreadPool(threads("parvi-consumer"));

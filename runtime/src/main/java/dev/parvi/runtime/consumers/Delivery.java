@@ -36,7 +36,7 @@ final class Delivery implements EventContext {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PAUSE_MIN = Duration.ofMillis(50);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
-    /** Rejections that are no decision about the command, so another attempt may succeed. */
+    /** Rejections that are not a decision about the command, so another attempt may succeed. */
     static final Set<Rejection.Code> FAILURES = Set.of(
             Rejection.Code.KEY_REUSED,
             Rejection.Code.UNIMPLEMENTED,
@@ -269,7 +269,7 @@ final class Delivery implements EventContext {
         if (open.decrementAndGet() == 0) end.complete(null);
     }
 
-    /** The thread that calls the consumer, as long as it does. */
+    /** The thread that calls the consumer, for the duration of the call. */
     private static final class Caller {
         private final Thread thread;
         private boolean hasEnded;

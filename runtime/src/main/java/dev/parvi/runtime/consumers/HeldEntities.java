@@ -14,7 +14,7 @@ final class HeldEntities {
     /** A worker reads no more events while it holds this many entities, because the cause is probably not in the events. */
     private static final int MAX = 1_000;
 
-    /** With the longest pause, they take a day. */
+    /** With the longest pause, these attempts take a day. */
     private static final int ATTEMPTS_MAX = 300;
 
     private static final int DOUBLINGS_MAX = 20;
@@ -39,7 +39,7 @@ final class HeldEntities {
                         .build());
     }
 
-    /** Takes note of an event that the feed has contained. It is delivered later if the entity is held. */
+    /** Records an event from the feed. It is delivered later if the entity is held. */
     void onRead(String entity, long revision) {
         byName.computeIfPresent(
                 entity,
@@ -93,12 +93,12 @@ final class HeldEntities {
     static HeldEntity failed(String entity, long revision, int attempts, Throwable failure) {
         var pause = PAUSE_MIN.multipliedBy(1L << Math.min(attempts - 1, DOUBLINGS_MAX));
         var next = System.currentTimeMillis() + (pause.compareTo(PAUSE_MAX) < 0 ? pause : PAUSE_MAX).toMillis();
-        var words = failure.toString();
+        var message = failure.toString();
         return HeldEntity.newBuilder()
                 .setEntity(entity)
                 .setRevision(revision)
                 .setAttempts(attempts)
-                .setFailure(words.substring(0, Math.min(words.length(), FAILURE_LENGTH_MAX)))
+                .setFailure(message.substring(0, Math.min(message.length(), FAILURE_LENGTH_MAX)))
                 .setRetryMillis(attempts < ATTEMPTS_MAX ? next : 0)
                 .build();
     }

@@ -46,7 +46,7 @@ final class TimerSender implements Runnable {
     private static final Duration READ_EVERY = Duration.ofSeconds(5);
 
     /**
-     * A command waits until the events of the time this long before it were handled, because one of them may cancel it. Longer than a worker
+     * A command waits until all events up to this long before its time are handled, because one of them may cancel it. Longer than a worker
      * needs for slow deliveries, so that these do not delay commands.
      */
     private static final Duration NOTICE = Duration.ofSeconds(3);
@@ -122,7 +122,7 @@ final class TimerSender implements Runnable {
         delayed = entities;
     }
 
-    /** Takes note of timers that were stored. */
+    /** Registers timers that were stored. */
     void onChanged(List<Change> changes) {
         for (var change : changes)
             if (!change.isCancellation()) nextMillis.accumulateAndGet(change.timeMillis(), Math::min);
@@ -208,7 +208,7 @@ final class TimerSender implements Runnable {
         }
     }
 
-    /** Returns why the command must be sent again, or an empty text. A rejection by the entity's code is final. */
+    /** Returns why the command must be sent again, or an empty string. A rejection by the entity's code is final. */
     private static String failure(CommandOutcome outcome) {
         return outcome.fold(
                 completed -> "",
@@ -261,7 +261,7 @@ final class TimerSender implements Runnable {
     /**
      * The end of an attempt.
      *
-     * @param failure why the command must be sent again, or an empty text
+     * @param failure why the command must be sent again, or an empty string
      */
     private record Outcome(Timer timer, String failure) {}
 }

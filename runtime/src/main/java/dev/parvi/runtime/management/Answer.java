@@ -33,7 +33,7 @@ public final class Answer {
     }
 
     /**
-     * Creates a problem by RFC 9457.
+     * Creates a problem response as defined by RFC 9457.
      *
      * @param detail a sentence for the user
      */

@@ -101,7 +101,7 @@ final class OperatorGuard {
             this.answer = challenge.isEmpty() ? problem : problem.with("WWW-Authenticate", challenge);
         }
 
-        /** Returns the principal without the role; anonymous if nobody has signed in. */
+        /** Returns the principal without the role; anonymous if the caller has not signed in. */
         Principal principal() {
             return principal;
         }

@@ -36,7 +36,7 @@ final class Handshakes {
         this.timeout = timeout;
     }
 
-    /** Connects to all ports at once, sends no data, and disconnects. Returns when all have answered or the time is over. */
+    /** Connects to all ports at once, sends no data, and disconnects. Returns when all have answered or the timeout expires. */
     Map<InetSocketAddress, Answer> with(Collection<InetSocketAddress> ports) throws IOException {
         Map<InetSocketAddress, Answer> answers = new HashMap<>();
         try (var selector = Selector.open()) {

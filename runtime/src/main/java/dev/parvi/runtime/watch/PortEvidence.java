@@ -33,7 +33,7 @@ final class PortEvidence<N> {
      * @param missed the nodes that the failure detector reports as unreachable
      * @param all the number of nodes
      */
-    Set<N> judge(Map<N, Answer> answers, Set<N> missed, int all) {
+    Set<N> evaluate(Map<N, Answer> answers, Set<N> missed, int all) {
         count(refusals, answers, Answer.REFUSED);
         count(silences, answers, Answer.NONE);
         var gone = new HashSet<N>();

@@ -32,11 +32,11 @@ public final class ProcessCrashDetector {
      * @param crashes returns each node whose process has ended, once and to a single caller
      */
     public static PeriodicTask start(Supplier<List<LocalNode>> crashes, ActorSystem system) {
-        var watch = new ProcessCrashDetector(crashes, system);
-        return PeriodicTask.every(INTERVAL, "parvi-crash-detector", watch::look, LOG);
+        var detector = new ProcessCrashDetector(crashes, system);
+        return PeriodicTask.every(INTERVAL, "parvi-crash-detector", detector::check, LOG);
     }
 
-    private void look() {
+    private void check() {
         if (isKnown()) crashes.get().forEach(this::remove);
     }
 

@@ -24,15 +24,15 @@ final class RemovalEvidence<N> {
      *
      * @param unreachable the members that the failure detector reports as unreachable
      */
-    Set<N> judge(Set<N> members, Set<N> unreachable) {
+    Set<N> evaluate(Set<N> members, Set<N> unreachable) {
         missed.removeAll(members);
         missed.addAll(unreachable);
         var removed = new HashSet<>(missed);
         removed.removeAll(members);
         if (!members.contains(self)) removed.clear();
-        var sure = new HashSet<>(removed);
-        sure.retainAll(removedBefore);
+        var confirmed = new HashSet<>(removed);
+        confirmed.retainAll(removedBefore);
         removedBefore = removed;
-        return sure;
+        return confirmed;
     }
 }

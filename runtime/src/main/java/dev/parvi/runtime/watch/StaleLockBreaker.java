@@ -21,13 +21,13 @@ public final class StaleLockBreaker {
     private static final Duration STALL_MAX = Duration.ofSeconds(1);
 
     private final Supplier<Duration> stalled;
-    private final Supplier<List<LocalNode>> living;
+    private final Supplier<List<LocalNode>> liveNodes;
     private final Cluster cluster;
     private final RemovalEvidence<Long> evidence;
 
-    private StaleLockBreaker(Supplier<Duration> stalled, Supplier<List<LocalNode>> living, Cluster cluster) {
+    private StaleLockBreaker(Supplier<Duration> stalled, Supplier<List<LocalNode>> liveNodes, Cluster cluster) {
         this.stalled = stalled;
-        this.living = living;
+        this.liveNodes = liveNodes;
         this.cluster = cluster;
         this.evidence = new RemovalEvidence<>(cluster.selfUniqueAddress().longUid());
     }
@@ -36,18 +36,18 @@ public final class StaleLockBreaker {
      * Starts the check.
      *
      * @param stalled the duration of this node's current write
-     * @param living the nodes on this machine whose processes exist, including frozen ones
+     * @param liveNodes the nodes on this machine whose processes exist, including frozen ones
      */
-    public static PeriodicTask start(Supplier<Duration> stalled, Supplier<List<LocalNode>> living, ActorSystem system) {
-        var watch = new StaleLockBreaker(stalled, living, Cluster.get(system));
-        return PeriodicTask.every(INTERVAL, "parvi-stale-lock-breaker", watch::look, LOG);
+    public static PeriodicTask start(Supplier<Duration> stalled, Supplier<List<LocalNode>> liveNodes, ActorSystem system) {
+        var breaker = new StaleLockBreaker(stalled, liveNodes, Cluster.get(system));
+        return PeriodicTask.every(INTERVAL, "parvi-stale-lock-breaker", breaker::check, LOG);
     }
 
-    private void look() {
+    private void check() {
         var state = cluster.state();
-        var removed = evidence.judge(uids(state.getMembers()), uids(state.getUnreachable()));
+        var removed = evidence.evaluate(uids(state.getMembers()), uids(state.getUnreachable()));
         if (removed.isEmpty() || stalled.get().compareTo(STALL_MAX) < 0) return;
-        for (var node : living.get()) if (removed.contains(node.uid())) end(node);
+        for (var node : liveNodes.get()) if (removed.contains(node.uid())) end(node);
     }
 
     private static Set<Long> uids(Iterable<Member> members) {

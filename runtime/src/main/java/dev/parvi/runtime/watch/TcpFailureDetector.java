@@ -55,19 +55,19 @@ public final class TcpFailureDetector {
      */
     public static PeriodicTask start(ActorSystem system, String fromHost) {
         var from = fromHost.isEmpty() ? null : new InetSocketAddress(fromHost, 0);
-        var watch = new TcpFailureDetector(system, new Handshakes(from, TIMEOUT));
-        return PeriodicTask.every(INTERVAL, "parvi-tcp-failure-detector", watch::look, LOG);
+        var detector = new TcpFailureDetector(system, new Handshakes(from, TIMEOUT));
+        return PeriodicTask.every(INTERVAL, "parvi-tcp-failure-detector", detector::check, LOG);
     }
 
-    private void look() throws IOException {
+    private void check() throws IOException {
         var now = System.nanoTime();
         if (now - lastCheckNanos > INTERVAL.plus(TIMEOUT).multipliedBy(2).toNanos()) evidence.forget();
         lastCheckNanos = now;
         var watched = watched();
-        if (!watched.isEmpty()) judge(watched);
+        if (!watched.isEmpty()) evaluate(watched);
     }
 
-    private void judge(List<Member> watched) throws IOException {
+    private void evaluate(List<Member> watched) throws IOException {
         var ports = new HashMap<UniqueAddress, InetSocketAddress>();
         watched.forEach(member -> ports.put(member.uniqueAddress(), port(member)));
         var answered = handshakes.with(ports.values());
@@ -75,7 +75,7 @@ public final class TcpFailureDetector {
         ports.forEach((node, port) -> answers.put(node, answered.getOrDefault(port, Answer.NONE)));
         var missed = new HashSet<UniqueAddress>();
         cluster.state().getUnreachable().forEach(member -> missed.add(member.uniqueAddress()));
-        var gone = evidence.judge(answers, missed, others().size() + 1);
+        var gone = evidence.evaluate(answers, missed, others().size() + 1);
         watched.stream().filter(member -> gone.contains(member.uniqueAddress())).forEach(member -> {
             var why = answers.get(member.uniqueAddress()) == Answer.REFUSED
                     ? "its port refuses connections"
@@ -85,7 +85,7 @@ public final class TcpFailureDetector {
         });
     }
 
-    /** Returns the next members after this node, in a circle. */
+    /** Returns the next members after this node, wrapping around at the end. */
     private List<Member> watched() {
         var others = others();
         var self = cluster.selfMember();

@@ -53,9 +53,9 @@ export function lookAt({ status, top, shards }, seats, before) {
 }
 
 /** If a node that responded owns a shard, removes it from nodes whose shards are only assumed. */
-function dropDoubles(nodes, told) {
+function dropDoubles(nodes, responded) {
   const [sure, unsure] = [[], []];
-  for (const node of nodes.values()) (told.has(node.address) ? sure : unsure).push(node);
+  for (const node of nodes.values()) (responded.has(node.address) ? sure : unsure).push(node);
   for (const node of unsure)
     for (const [type, owned] of node.owned) {
       const left = [...owned].filter(([shard]) => !sure.some((other) => other.owned.get(type)?.has(shard)));
@@ -98,12 +98,12 @@ function emptyNode(address, known) {
 }
 
 /** Returns the nodes in the order of their seats. */
-export const seated = (look) => [...look.nodes.values()].sort((one, other) => one.seat - other.seat);
+export const seated = (overview) => [...overview.nodes.values()].sort((one, other) => one.seat - other.seat);
 
 /** Maps each shard of a type to its node. */
-export function ownersOf(look, type) {
+export function ownersOf(overview, type) {
   const owners = new Map();
-  for (const node of look.nodes.values()) for (const shard of node.owned.get(type)?.keys() ?? []) owners.set(shard, node);
+  for (const node of overview.nodes.values()) for (const shard of node.owned.get(type)?.keys() ?? []) owners.set(shard, node);
   return owners;
 }
 
@@ -113,17 +113,17 @@ export function changes(before, after) {
 }
 
 function memberChanges(before, after) {
-  const told = [];
+  const entries = [];
   for (const node of after.nodes.values()) {
     const was = before.nodes.get(node.address);
-    if (!was) told.push({ node, text: `${node.name} is new: ${node.state}` });
-    else if (was.state !== node.state) told.push({ node, text: `${node.name} is ${node.state}` });
-    if (was && was.isReachable !== node.isReachable) told.push({ node, text: `${node.name} is ${node.isReachable ? "reachable again" : "unreachable"}` });
-    if (was && was.isOldest !== node.isOldest && node.isOldest) told.push({ node, text: `${node.name} is the coordinator now` });
+    if (!was) entries.push({ node, text: `${node.name} is new: ${node.state}` });
+    else if (was.state !== node.state) entries.push({ node, text: `${node.name} is ${node.state}` });
+    if (was && was.isReachable !== node.isReachable) entries.push({ node, text: `${node.name} is ${node.isReachable ? "reachable again" : "unreachable"}` });
+    if (was && was.isOldest !== node.isOldest && node.isOldest) entries.push({ node, text: `${node.name} is the coordinator now` });
   }
   for (const node of before.nodes.values())
-    if (!after.nodes.has(node.address)) told.push({ node, text: `${node.name} is no member any more` });
-  return told;
+    if (!after.nodes.has(node.address)) entries.push({ node, text: `${node.name} is no member any more` });
+  return entries;
 }
 
 /** Moves with the same origin and target are combined. */

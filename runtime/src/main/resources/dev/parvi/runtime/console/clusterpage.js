@@ -9,34 +9,34 @@ import { count, counted, rate } from "./text.js";
 const HOTTEST = 10;
 
 export function ClusterPage({ cluster }) {
-  const { look, looks } = cluster;
+  const { overview, samples } = cluster;
   return html`
     <h1>Cluster</h1>
     <section class="tiles" aria-label="Figures">
-      <${Tile} name="nodes" value=${count(look.nodes.size)}>
-        <${Health} nodes=${seated(look)} />
+      <${Tile} name="nodes" value=${count(overview.nodes.size)}>
+        <${Health} nodes=${seated(overview)} />
       <//>
-      <${Tile} name="entities in memory" value=${count(look.live)}>
-        <${Line} label="Entities in memory" looks=${looks} valueOf=${(each) => each.live} unit=${count} />
+      <${Tile} name="entities in memory" value=${count(overview.live)}>
+        <${Line} label="Entities in memory" samples=${samples} valueOf=${(each) => each.live} unit=${count} />
       <//>
-      <${Tile} name="commands per second" value=${rate(look.rate)}>
-        <${Line} label="Commands per second" looks=${looks} valueOf=${(each) => each.rate} unit=${rate} />
+      <${Tile} name="commands per second" value=${rate(overview.rate)}>
+        <${Line} label="Commands per second" samples=${samples} valueOf=${(each) => each.rate} unit=${rate} />
       <//>
     </section>
     <h2>Nodes</h2>
-    <${Nodes} look=${look} />
-    <${ShardMap} look=${look} />
+    <${Nodes} overview=${overview} />
+    <${ShardMap} overview=${overview} />
     <h2>Busiest in the last ten seconds</h2>
     <div class="columns">
       <${Busiest}
         caption="Entities"
-        rows=${look.entities.slice(0, HOTTEST)}
+        rows=${overview.entities.slice(0, HOTTEST)}
         first=${(row) => html`<${EntityLink} name=${row.name} />`}
         empty="No entity has had a command in the last ten seconds."
       />
       <${Busiest}
         caption="Types"
-        rows=${look.rates}
+        rows=${overview.rates}
         first=${(row) => html`<a href="#/entities/${row.name}">${row.name}</a>`}
         empty="No type has had a command in the last ten seconds."
       />
@@ -52,8 +52,8 @@ const Tile = ({ name, value, children }) => html`
   </div>
 `;
 
-function Nodes({ look }) {
-  const rows = seated(look).map((node) => ({
+function Nodes({ overview }) {
+  const rows = seated(overview).map((node) => ({
     key: node.address,
     cells: [
       html`<span class="name"><${Badge} node=${node} /> ${node.management ? html`<a href="${node.management}/console/">${node.name}</a>` : node.name}</span>`,
@@ -72,39 +72,39 @@ function Nodes({ look }) {
   />`;
 }
 
-const isWell = (node) => node.state === "up" && node.isReachable && !node.isSilent;
+const isHealthy = (node) => node.state === "up" && node.isReachable && !node.isSilent;
 
 function Health({ nodes }) {
-  const unwell = nodes.filter((node) => !isWell(node)).map((node) => node.name);
+  const unwell = nodes.filter((node) => !isHealthy(node)).map((node) => node.name);
   return unwell.length === 0 ? html`<p class="well">All nodes are healthy.</p>` : html`<p class="unwell">Unhealthy: ${unwell.join(", ")}.</p>`;
 }
 
 /** The state as text, not only as a colour. */
 function State({ node }) {
-  const words = [node.state, !node.isReachable && "unreachable", node.isReachable && node.isSilent && "silent", node.isOldest && "coordinator"];
-  return html`<span class=${isWell(node) ? "well" : "unwell"}>${words.filter(Boolean).join(", ")}</span>`;
+  const description = [node.state, !node.isReachable && "unreachable", node.isReachable && node.isSilent && "silent", node.isOldest && "coordinator"];
+  return html`<span class=${isHealthy(node) ? "well" : "unwell"}>${description.filter(Boolean).join(", ")}</span>`;
 }
 
-function ShardMap({ look }) {
-  if (look.types.length === 0) return null;
-  return html`<${ShardsOf} look=${look} />`;
+function ShardMap({ overview }) {
+  if (overview.types.length === 0) return null;
+  return html`<${ShardsOf} overview=${overview} />`;
 }
 
-function ShardsOf({ look }) {
-  const [type, setType] = useState(look.types[0]);
-  const owners = ownersOf(look, type);
-  const nodes = seated(look);
+function ShardsOf({ overview }) {
+  const [type, setType] = useState(overview.types[0]);
+  const owners = ownersOf(overview, type);
+  const nodes = seated(overview);
   const owned = (node) => node.owned.get(type)?.size ?? 0;
-  const words = nodes.map((node) => `${node.name} has ${owned(node)}`).join(", ");
+  const description = nodes.map((node) => `${node.name} has ${owned(node)}`).join(", ");
   return html`
     <h2>
       Shards of
       <select aria-label="Type whose shards are shown" value=${type} onChange=${(event) => setType(event.target.value)}>
-        ${look.types.map((each) => html`<option key=${each}>${each}</option>`)}
+        ${overview.types.map((each) => html`<option key=${each}>${each}</option>`)}
       </select>
     </h2>
-    <div class="shards" role="img" aria-label="${counted(look.shards, "shard")}: ${words}">
-      ${Array.from({ length: look.shards }, (_, n) => {
+    <div class="shards" role="img" aria-label="${counted(overview.shards, "shard")}: ${description}">
+      ${Array.from({ length: overview.shards }, (_, n) => {
         const owner = owners.get(String(n));
         const entities = owner?.owned.get(type).get(String(n)) ?? 0;
         const title = owner ? `shard ${n}: ${owner.name}, ${counted(entities, "entity", "entities")} in memory` : `shard ${n}: not needed yet`;
@@ -113,7 +113,7 @@ function ShardsOf({ look }) {
     </div>
     <p class="legend">
       ${nodes.map((node) => html`<span key=${node.address}><${Badge} node=${node} /> ${node.name}: ${owned(node)}</span>`)}
-      <span><i class="unowned"></i> no owner yet: ${look.shards - owners.size}</span>
+      <span><i class="unowned"></i> no owner yet: ${overview.shards - owners.size}</span>
     </p>
   `;
 }

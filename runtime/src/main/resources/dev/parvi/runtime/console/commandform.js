@@ -3,7 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { Field } from "./fields.js";
 import { html } from "./html.js";
 import { Problem } from "./parts.js";
-import { ask, edge, send } from "./node.js";
+import { ask, clientPath, send } from "./node.js";
 import { operationsOf, requestOf } from "./operations.js";
 
 export function CommandForm({ type, id, settings }) {
@@ -13,7 +13,7 @@ export function CommandForm({ type, id, settings }) {
   // Keeps the key and the fields of each operation while another one is selected.
   const [drafts, setDrafts] = useState({});
   useEffect(() => {
-    ask(edge("/openapi.json")).then(setContract, setFailure);
+    ask(clientPath("/openapi.json")).then(setContract, setFailure);
   }, []);
   const operations = contract ? operationsOf(contract, type) : [];
   const operation = operations.find((each) => each.name === chosen) ?? operations[0];
@@ -49,7 +49,7 @@ function Form({ contract, operation, id, draft, onChange, isAllowed }) {
     event.preventDefault();
     onChange({ isSending: true, answer: null, failure: null });
     const { path, ...request } = requestOf(operation, id, values, key);
-    send(edge(path), request).then(
+    send(clientPath(path), request).then(
       (answer) => onChange({ isSending: false, isUnknown: false, answer }),
       (failure) => onChange({ isSending: false, isUnknown: !operation.isQuery && isOpen(failure), failure }),
     );

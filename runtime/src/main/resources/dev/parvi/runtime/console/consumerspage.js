@@ -1,14 +1,14 @@
-/** The consumers: how far each is, and the events that failed, to be repeated or skipped. */
+/** The consumers: the progress of each, and the failed events, which can be retried or skipped. */
 import { useEffect, useState } from "preact/hooks";
 import { html } from "./html.js";
 import { EntityLink, Problem, Table } from "./parts.js";
 import { entityPath, send, usePolled } from "./node.js";
 import { ago, count, moment } from "./text.js";
 
-const LOOK_EVERY = 3_000;
+const POLL_INTERVAL = 3_000;
 
 export function ConsumersPage({ settings }) {
-  const { data, failure } = usePolled("/consumers", LOOK_EVERY);
+  const { data, failure } = usePolled("/consumers", POLL_INTERVAL);
   const consumers = data?.consumers ?? [];
   const failed = consumers.flatMap((consumer) => consumer.held.map((held) => ({ ...held, consumer: consumer.name })));
   return html`

@@ -3,7 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { Line } from "./charts.js";
 import { html } from "./html.js";
 import { Facts, Problem, Table, EntityLink } from "./parts.js";
-import { afterPause, ask, edge } from "./node.js";
+import { afterPause, ask, clientPath } from "./node.js";
 import { millis, millisOf, rate } from "./text.js";
 
 const PAGE = 50;
@@ -11,7 +11,7 @@ const TYPING_PAUSE = 200;
 const NOTHING = { entities: [], next: "", failure: null, isDone: false };
 
 export function EntitiesPage({ path, cluster }) {
-  const { types, unservedTypes } = cluster.look;
+  const { types, unservedTypes } = cluster.overview;
   if (types.length === 0) return html`<h1>Entities</h1><p class="none">This node has no entity types.</p>`;
   const type = types.includes(path[0]) ? path[0] : types[0];
   return html`
@@ -40,24 +40,24 @@ function Unserved({ types }) {
 }
 
 function TypeFigures({ type, cluster }) {
-  const { looks } = cluster;
-  const now = looks.at(-1)?.types.get(type);
-  const perSecond = (look) => look.types.get(type)?.commandsPerSecond ?? 0;
-  const took = (look) => {
-    const row = look.types.get(type);
+  const { samples } = cluster;
+  const now = samples.at(-1)?.types.get(type);
+  const perSecond = (sample) => sample.types.get(type)?.commandsPerSecond ?? 0;
+  const took = (sample) => {
+    const row = sample.types.get(type);
     return row ? millisOf(row.mailbox) + millisOf(row.code) + millisOf(row.store) : 0;
   };
   return html`
     <div class="columns">
       <div class="tile">
-        <div class="value">${rate(perSecond(looks.at(-1)))}</div>
+        <div class="value">${rate(perSecond(samples.at(-1)))}</div>
         <div class="name">commands per second</div>
-        <${Line} label="Commands per second" looks=${looks} valueOf=${perSecond} unit=${rate} />
+        <${Line} label="Commands per second" samples=${samples} valueOf=${perSecond} unit=${rate} />
       </div>
       <div class="tile">
-        <div class="value">${millis(took(looks.at(-1)))}</div>
+        <div class="value">${millis(took(samples.at(-1)))}</div>
         <div class="name">average time of a command in its entity</div>
-        <${Line} label="Time of a command" looks=${looks} valueOf=${took} unit=${millis} />
+        <${Line} label="Time of a command" samples=${samples} valueOf=${took} unit=${millis} />
       </div>
     </div>
     ${now &&
@@ -79,7 +79,7 @@ function EntityList({ type }) {
   const [attempt, setAttempt] = useState(1);
   // Loads a page when the cursor changes, and cancels requests for another prefix.
   useEffect(() => {
-    const path = edge(`/${type}?limit=${PAGE}&prefix=${encodeURIComponent(prefix)}&cursor=${encodeURIComponent(cursor)}&${conditions}`);
+    const path = clientPath(`/${type}?limit=${PAGE}&prefix=${encodeURIComponent(prefix)}&cursor=${encodeURIComponent(cursor)}&${conditions}`);
     return afterPause(TYPING_PAUSE, (signal) =>
       ask(path, signal).then(
         ({ entities, next }) =>

@@ -7,11 +7,11 @@ import { Facts, Problem, Table } from "./parts.js";
 import { entityPath, usePolled } from "./node.js";
 import { ago, bytes, count, counted, millis, millisOf, moment, rate } from "./text.js";
 
-const LOOK_EVERY = 2_000;
+const POLL_INTERVAL = 2_000;
 
 export function EntityPage({ path, settings }) {
   const name = path.join("/");
-  const { data: known, failure } = usePolled(`/explain/${entityPath(name)}`, LOOK_EVERY);
+  const { data: known, failure } = usePolled(`/explain/${entityPath(name)}`, POLL_INTERVAL);
   const [chosen, setChosen] = useState(null);
   // If the store does not respond, the last known revision remains.
   const lastHead = useRef(0);

@@ -2,15 +2,15 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { html } from "./html.js";
 import { EntityLink, Problem, Table } from "./parts.js";
-import { ask, edge } from "./node.js";
+import { ask, clientPath } from "./node.js";
 import { moment, unreadable } from "./text.js";
 
-const LOOK_EVERY = 1_000;
+const POLL_INTERVAL = 1_000;
 const PAGE = 200;
 const SHOWN = 200;
 
 export function EventsPage({ cluster }) {
-  const { types } = cluster.look;
+  const { types } = cluster.overview;
   const [wanted, setWanted] = useState("");
   const [isPaused, setPaused] = useState(false);
   const { events, failure } = useFeed(wanted ? [wanted] : types, isPaused);
@@ -51,7 +51,7 @@ function useFeed(types, isPaused) {
   const paused = useRef(false);
   paused.current = isPaused;
   useEffect(() => {
-    const over = new AbortController();
+    const controller = new AbortController();
     const timers = new Map();
     setKnown({ events: [], failure: null });
     for (const type of types) follow(type, "now");
@@ -60,22 +60,22 @@ function useFeed(types, isPaused) {
       let isMore = false;
       if (!document.hidden && !paused.current) {
         try {
-          const page = await ask(edge(`/${type}/events?limit=${PAGE}&cursor=${encodeURIComponent(cursor)}`), over.signal);
+          const page = await ask(clientPath(`/${type}/events?limit=${PAGE}&cursor=${encodeURIComponent(cursor)}`), controller.signal);
           const found = page.events.map((event) => ({ ...event, name: `${type}/${event.id}` }));
           next = page.next;
           isMore = found.length === PAGE;
           setKnown((before) => ({ events: latest([...found, ...before.events]), failure: null }));
         } catch (failure) {
-          if (over.signal.aborted) return;
+          if (controller.signal.aborted) return;
           // The store no longer has the events after this cursor.
           if (!failure.silent && failure.body?.status === 400) next = "now";
           setKnown((before) => ({ ...before, failure }));
         }
       }
-      if (!over.signal.aborted) timers.set(type, setTimeout(() => follow(type, next), isMore ? 0 : LOOK_EVERY));
+      if (!controller.signal.aborted) timers.set(type, setTimeout(() => follow(type, next), isMore ? 0 : POLL_INTERVAL));
     }
     return () => {
-      over.abort();
+      controller.abort();
       timers.forEach((timer) => clearTimeout(timer));
     };
   }, [types.join()]);

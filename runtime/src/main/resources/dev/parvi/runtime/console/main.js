@@ -1,4 +1,4 @@
-/** The frame of all pages, and the routing between them. */
+/** The layout of all pages, and the routing between them. */
 import { h, render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { seated } from "./cluster.js";
@@ -89,11 +89,11 @@ const needsToken = ({ failure }) => ["unauthenticated", "permission-denied"].inc
 /** If the node does not respond, the page is outdated, and other nodes may have current data. */
 function Silence({ cluster }) {
   if (!cluster.failure || needsToken(cluster)) return null;
-  const others = cluster.look ? seated(cluster.look).filter((node) => node.management && !node.isAsked) : [];
+  const others = cluster.overview ? seated(cluster.overview).filter((node) => node.management && !node.isAsked) : [];
   return html`
     <div class="silence" role="alert">
       <strong>${cluster.failure.message}</strong>
-      ${cluster.look && ` The data is from ${clock(cluster.look.time)}.`}
+      ${cluster.overview && ` The data is from ${clock(cluster.overview.time)}.`}
       ${others.length > 0 && html` Use ${others.map((node) => html`<a href=${node.management + "/console/" + location.hash}>${node.name}</a> `)}instead.`}
     </div>
   `;
@@ -111,7 +111,7 @@ function Console() {
   });
   const page = () => {
     if (needsToken(cluster)) return html`<${SignIn} failure=${cluster.failure} />`;
-    if (!cluster.look) return html`<p class="waiting">Loading…</p>`;
+    if (!cluster.overview) return html`<p class="waiting">Loading…</p>`;
     return html`<${Page} key=${[first, ...rest].join("/")} path=${rest} cluster=${cluster} settings=${settings ?? READ_ONLY} />`;
   };
   return html`
@@ -123,7 +123,7 @@ function Console() {
           .filter(([, { title }]) => title)
           .map(([path, { title }]) => html`<a href="#/${path}" aria-current=${path === first ? "page" : undefined}>${title}</a>`)}
       </nav>
-      <${Search} types=${cluster.look?.types ?? []} />
+      <${Search} types=${cluster.overview?.types ?? []} />
       <button type="button" class="quiet" onClick=${nextTheme} aria-label="Colours: ${theme}">${{ system: "◐", light: "☀", dark: "☾" }[theme]}</button>
     </header>
     <${Silence} cluster=${cluster} />
@@ -131,7 +131,7 @@ function Console() {
       ${page()}
     </main>
     <footer>
-      ${cluster.look && html`Node: ${cluster.look.asked}, Parvi ${settings?.version}. ${settings?.commands ? "Commands are enabled." : "Read-only."} `}
+      ${cluster.overview && html`Node: ${cluster.overview.asked}, Parvi ${settings?.version}. ${settings?.commands ? "Commands are enabled." : "Read-only."} `}
       <label><input type="checkbox" checked=${areKeysOn} onChange=${switchKeys} /> Keys: </label>
       <kbd>/</kbd> search, <kbd>c</kbd> cluster, <kbd>m</kbd> moves, <kbd>n</kbd> entities, <kbd>v</kbd> events, <kbd>o</kbd> consumers
     </footer>

@@ -6,16 +6,16 @@ import { Badge } from "./parts.js";
 import { clock, rate } from "./text.js";
 
 export function MovesPage({ cluster }) {
-  const { look, looks } = cluster;
+  const { overview, samples } = cluster;
   return html`
     <h1>Moves</h1>
     <p>Shards by node over the last three minutes, the newest at the right. Kill, drain or restart nodes to see their shards move.</p>
-    <${Ribbon} looks=${looks} />
+    <${Ribbon} samples=${samples} />
     <p class="legend">
-      ${seated(look).map((node) => html`<span key=${node.address}><${Badge} node=${node} /> ${node.name}: ${node.shards}</span>`)}
+      ${seated(overview).map((node) => html`<span key=${node.address}><${Badge} node=${node} /> ${node.name}: ${node.shards}</span>`)}
     </p>
-    <h2>Commands per second: ${rate(look.rate)}</h2>
-    <${Line} label="Commands per second" looks=${looks} valueOf=${(each) => each.rate} unit=${rate} />
+    <h2>Commands per second: ${rate(overview.rate)}</h2>
+    <${Line} label="Commands per second" samples=${samples} valueOf=${(each) => each.rate} unit=${rate} />
     <h2>Changes</h2>
     <div class="log" role="log" aria-label="Changes" tabindex="0">
       ${cluster.changes.map(({ time, node, text }) => html`<p key=${time + text}><time>${clock(time)}</time> <${Badge} node=${node} /> ${text}</p>`)}

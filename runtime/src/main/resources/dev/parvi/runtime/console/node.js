@@ -11,7 +11,7 @@ const COMMAND_MAX = 70_000;
 const BUSY_PAUSE = 300;
 const BUSY_TRIES = 5;
 
-/** The browser forgets the token with the tab, and sends it to this node only. */
+/** The browser discards the token when the tab is closed, and sends it to this node only. */
 const TOKEN = "token";
 
 export const keepToken = (token) => sessionStorage.setItem(TOKEN, token.trim());
@@ -65,7 +65,7 @@ async function answerTo(path, request, signal, millis) {
 }
 
 /** Returns the path of a request that the node forwards to its client port. */
-export const edge = (path) => "/edge" + path;
+export const clientPath = (path) => "/edge" + path;
 
 /** Returns the escaped path of an entity. Ids may contain any character. */
 export const entityPath = (name) => name.split("/").map(encodeURIComponent).join("/");
@@ -75,10 +75,10 @@ export const entityLink = (name) => "#/entity/" + entityPath(name);
 
 /** For use in effects: starts the work after a pause, and cancels it when the effect ends. */
 export function afterPause(millis, work) {
-  const over = new AbortController();
-  const timer = setTimeout(() => work(over.signal), millis);
+  const controller = new AbortController();
+  const timer = setTimeout(() => work(controller.signal), millis);
   return () => {
-    over.abort();
+    controller.abort();
     clearTimeout(timer);
   };
 }
@@ -90,25 +90,25 @@ export function afterPause(millis, work) {
 export function usePolled(path, everyMillis) {
   const [known, setKnown] = useState({ path, data: null, failure: null });
   useEffect(() => {
-    const over = new AbortController();
+    const controller = new AbortController();
     let timer = 0;
-    async function look() {
+    async function poll() {
       clearTimeout(timer);
       if (!document.hidden) {
         try {
-          const data = await ask(path, over.signal);
+          const data = await ask(path, controller.signal);
           setKnown({ path, data, failure: null });
         } catch (failure) {
-          if (over.signal.aborted) return;
+          if (controller.signal.aborted) return;
           setKnown((before) => ({ path, data: before.path === path ? before.data : null, failure }));
         }
       }
-      if (!over.signal.aborted && everyMillis) timer = setTimeout(look, everyMillis);
+      if (!controller.signal.aborted && everyMillis) timer = setTimeout(poll, everyMillis);
     }
-    look();
-    document.addEventListener("visibilitychange", look, { signal: over.signal });
+    poll();
+    document.addEventListener("visibilitychange", poll, { signal: controller.signal });
     return () => {
-      over.abort();
+      controller.abort();
       clearTimeout(timer);
     };
   }, [path, everyMillis]);

@@ -67,13 +67,13 @@ export function EventList({ name, head, chosen, onChoose }) {
   const [known, setKnown] = useState({ events: [], failure: null });
   const from = Math.max(1, head - shown + 1);
   useEffect(() => {
-    const over = new AbortController();
+    const controller = new AbortController();
     if (head > 0)
-      ask(`/history/${entityPath(name)}?from=${from}&max=${shown}`, over.signal).then(
+      ask(`/history/${entityPath(name)}?from=${from}&max=${shown}`, controller.signal).then(
         ({ events }) => setKnown({ events: events.reverse(), failure: null }),
-        (failure) => over.signal.aborted || setKnown((before) => ({ ...before, failure })),
+        (failure) => controller.signal.aborted || setKnown((before) => ({ ...before, failure })),
       );
-    return () => over.abort();
+    return () => controller.abort();
   }, [name, head, shown]);
   return html`
     <${Problem} failure=${known.failure} />

@@ -1,7 +1,7 @@
 /** Finds an entity by the start of its name. */
 import { useEffect, useState } from "preact/hooks";
 import { html } from "./html.js";
-import { afterPause, ask, edge, entityLink } from "./node.js";
+import { afterPause, ask, clientPath, entityLink } from "./node.js";
 
 const SUGGESTIONS = 8;
 const TYPING_PAUSE = 200;
@@ -46,6 +46,6 @@ async function suggestions(text, types, signal) {
   if (slash < 0) return types.filter((type) => type.startsWith(text)).map((type) => type + "/");
   const [type, prefix] = [text.slice(0, slash), text.slice(slash + 1)];
   if (!types.includes(type)) return [];
-  const page = await ask(edge(`/${type}?limit=${SUGGESTIONS}&prefix=${encodeURIComponent(prefix)}`), signal);
+  const page = await ask(clientPath(`/${type}?limit=${SUGGESTIONS}&prefix=${encodeURIComponent(prefix)}`), signal);
   return page.entities.map((entity) => `${type}/${entity.id}`);
 }

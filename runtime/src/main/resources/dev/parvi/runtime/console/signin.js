@@ -2,7 +2,7 @@
 import { html } from "./html.js";
 import { keepToken } from "./node.js";
 
-/** failure: that of a request which needs a token, or another one. */
+/** failure: the error of a request that needs a token, or a different token. */
 export function SignIn({ failure }) {
   const onSubmit = (event) => {
     event.preventDefault();

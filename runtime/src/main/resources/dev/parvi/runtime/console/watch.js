@@ -4,40 +4,40 @@ import { SHOWN_MILLIS } from "./charts.js";
 import { changes, lookAt } from "./cluster.js";
 import { ask } from "./node.js";
 
-const LOOK_EVERY = 1_000;
+const POLL_INTERVAL = 1_000;
 /** A page in the background is updated as well, so that its charts have no gaps. */
-const HIDDEN_LOOK_EVERY = 5_000;
+const HIDDEN_POLL_INTERVAL = 5_000;
 const CHANGES_MAX = 300;
 
 /** Returns the current state, the samples of the last minutes, the changes (newest first), and the failure if the node does not respond. */
 export function useCluster() {
-  const [watched, setWatched] = useState({ look: null, looks: [], changes: [], failure: null });
+  const [watched, setWatched] = useState({ overview: null, samples: [], changes: [], failure: null });
   useEffect(() => {
-    const over = new AbortController();
+    const controller = new AbortController();
     const seats = new Map();
     let timer = 0;
     let last = null;
-    async function look() {
+    async function poll() {
       try {
-        const [status, top, shards] = await Promise.all(["/status", "/top", "/shards"].map((path) => ask(path, over.signal)));
+        const [status, top, shards] = await Promise.all(["/status", "/top", "/shards"].map((path) => ask(path, controller.signal)));
         const now = lookAt({ status, top, shards }, seats, last);
         const happened = last ? changes(last, now).map((change) => ({ ...change, time: now.time })) : [];
         last = now;
         setWatched((before) => ({
-          look: now,
-          looks: [...before.looks.filter((look) => look.time > now.time - SHOWN_MILLIS), sample(now)],
+          overview: now,
+          samples: [...before.samples.filter((each) => each.time > now.time - SHOWN_MILLIS), sample(now)],
           changes: [...happened.reverse(), ...before.changes].slice(0, CHANGES_MAX),
           failure: null,
         }));
       } catch (failure) {
-        if (over.signal.aborted) return;
+        if (controller.signal.aborted) return;
         setWatched((before) => ({ ...before, failure }));
       }
-      if (!over.signal.aborted) timer = setTimeout(look, document.hidden ? HIDDEN_LOOK_EVERY : LOOK_EVERY);
+      if (!controller.signal.aborted) timer = setTimeout(poll, document.hidden ? HIDDEN_POLL_INTERVAL : POLL_INTERVAL);
     }
-    look();
+    poll();
     return () => {
-      over.abort();
+      controller.abort();
       clearTimeout(timer);
     };
   }, []);
@@ -45,12 +45,12 @@ export function useCluster() {
 }
 
 /** Returns the values that charts need. */
-function sample(look) {
+function sample(overview) {
   return {
-    time: look.time,
-    rate: look.rate,
-    live: look.live,
-    types: new Map(look.rates.map((type) => [type.name, type])),
-    nodes: [...look.nodes.values()].map(({ address, seat, name, shards, rate }) => ({ address, seat, name, shards, rate })),
+    time: overview.time,
+    rate: overview.rate,
+    live: overview.live,
+    types: new Map(overview.rates.map((type) => [type.name, type])),
+    nodes: [...overview.nodes.values()].map(({ address, seat, name, shards, rate }) => ({ address, seat, name, shards, rate })),
   };
 }

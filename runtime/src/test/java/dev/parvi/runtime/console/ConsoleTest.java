@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConsoleTest {
     private static final SignIn SIGN_IN = SignIn.start(SecuritySettings.from(ConfigFactory.load()));
     private final HttpClient client = HttpClient.newHttpClient();
-    private final HttpServer edge = edge();
+    private final HttpServer clientApi = clientApi();
     private final ManagementServer reading = console(false);
     private final ManagementServer writing = console(true);
 
@@ -40,7 +40,7 @@ class ConsoleTest {
     void stop() {
         reading.close();
         writing.close();
-        edge.stop(0);
+        clientApi.stop(0);
     }
 
     @Test
@@ -141,7 +141,7 @@ class ConsoleTest {
 
     @Test
     void a_timeout_of_the_client_port_leaves_the_outcome_unknown() throws Exception {
-        edge.stop(0);
+        clientApi.stop(0);
         var answer = send("POST", writing);
         assertThat(answer.statusCode()).isEqualTo(502);
         assertThat(answer.body()).contains("\"no-answer\"").contains("is unknown");
@@ -173,7 +173,7 @@ class ConsoleTest {
             new Console(
                             new ConsoleSettings(commands),
                             "1.2",
-                            URI.create("http://127.0.0.1:" + edge.getAddress().getPort()),
+                            URI.create("http://127.0.0.1:" + clientApi.getAddress().getPort()),
                             TlsSettings.NONE)
                     .addTo(server);
             server.start();
@@ -184,20 +184,20 @@ class ConsoleTest {
     }
 
     /** Starts a server that returns its requests. */
-    private static HttpServer edge() {
+    private static HttpServer clientApi() {
         try {
             var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             server.createContext("/", exchange -> {
                 var headers = exchange.getRequestHeaders();
-                var said = exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
+                var echo = exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
                         + headers.getFirst("Authorization") + " " + headers.getFirst("Idempotency-Key") + " "
                         + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
                 var isPage = exchange.getRequestURI().getPath().equals("/docs");
-                if (isPage) said = "<html></html>";
+                if (isPage) echo = "<html></html>";
                 exchange.getResponseHeaders().set("Content-Type", isPage ? "text/html" : "application/json");
                 exchange.getResponseHeaders().set("ETag", "\"7\"");
-                exchange.sendResponseHeaders(200, said.length());
-                exchange.getResponseBody().write(said.getBytes(StandardCharsets.UTF_8));
+                exchange.sendResponseHeaders(200, echo.length());
+                exchange.getResponseBody().write(echo.getBytes(StandardCharsets.UTF_8));
                 exchange.close();
             });
             server.start();

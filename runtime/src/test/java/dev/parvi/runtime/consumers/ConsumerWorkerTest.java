@@ -365,7 +365,7 @@ class ConsumerWorkerTest {
     }
 
     @Test
-    void the_half_of_a_character_in_a_name_is_replaced() {
+    void an_unpaired_surrogate_in_a_name_is_replaced() {
         reactions.put("a/1", context -> schedule(context.at(Instant.now().plusSeconds(60), "\ud83d"), "x"));
         append("a", Instant.now());
         start();
@@ -485,7 +485,7 @@ class ConsumerWorkerTest {
                 (method, arguments) -> method.getName().equals("timers") ? timers : method.invoke(store, arguments));
     }
 
-    /** Returns an object whose method fails so many times, without any effect. */
+    /** Returns an object whose method fails the given number of times, without any effect. */
     private static <T> T failing(Class<T> type, T target, String name, AtomicInteger failures) {
         return proxy(
                 type,

@@ -97,7 +97,7 @@ class DeliveryTest {
     }
 
     @Test
-    void a_refusal_is_no_answer_if_an_earlier_attempt_may_still_take_effect() {
+    void a_refusal_is_not_final_if_an_earlier_attempt_may_still_take_effect() {
         firstOutcomes.add(new OutcomeUnknown("no answer"));
         outcome = REFUSED;
 
@@ -117,7 +117,7 @@ class DeliveryTest {
     }
 
     @Test
-    void an_error_of_the_entity_fails_the_event_and_is_no_answer() {
+    void an_error_of_the_entity_fails_the_event_and_is_not_a_refusal() {
         outcome = Rejection.of(Rejection.Code.ENTITY_FAILED, "broken");
 
         var held = Objects.requireNonNull(deliver(log()).failed());

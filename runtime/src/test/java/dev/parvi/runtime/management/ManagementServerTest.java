@@ -68,8 +68,8 @@ class ManagementServerTest {
         "DELETE /quick, 405, accepts only",
         "GET /none, 404, 'the routes are /any/**, /fails, /large, /one/*, /quick, /ready, /slow'",
     })
-    void an_unknown_route_is_rejected_with_the_existing_ones(String line, int status, String words) throws IOException {
-        assertThat(send(line, "", "")).startsWith("HTTP/1.1 " + status).contains(words);
+    void an_unknown_route_is_rejected_with_the_existing_ones(String line, int status, String expected) throws IOException {
+        assertThat(send(line, "", "")).startsWith("HTTP/1.1 " + status).contains(expected);
     }
 
     @Test
@@ -117,8 +117,8 @@ class ManagementServerTest {
                 "GET /quick | Host: LOCALHOST:9080 | 200",
                 "GET /quick | Host: [::1]:9080 | 200",
                 "GET /quick | Host: Ops.example:9080 | 200",
-                // DNS rebinding: the page uses its own host name for this address. Its other headers are not
-                // trustworthy.
+                // DNS rebinding: the page uses its own host name for this address.
+                // Its other headers are not trustworthy.
                 "GET /quick | Host: evil.example | 403",
                 "GET /quick | Host: evil.example;User-Agent: curl/8 | 403",
                 "GET /quick | Host: 127.0.0.1.evil.example | 403",

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A closed management port: each kind of route for each kind of caller. */
 class OperatorsTest {
-    private static final ScriptTokens.New STRANGER = ScriptTokens.create("mallory", List.of("teller"));
+    private static final ScriptTokens.New WITHOUT_ROLE = ScriptTokens.create("mallory", List.of("teller"));
     private static final ScriptTokens.New VIEWER = ScriptTokens.create("vera", List.of("viewer"));
     private static final ScriptTokens.New OPERATOR = ScriptTokens.create("olga", List.of("operator"));
 
-    /** The expected status without a token, with an invalid one, and for a stranger, a viewer and an operator. */
+    /** The expected status without a token, with an invalid one, and for a user without a role, a viewer and an operator. */
     private static final Map<String, List<Integer>> EXPECTED = Map.of(
             "GET /ready", List.of(200, 200, 200, 200, 200),
             "GET /alive", List.of(200, 200, 200, 200, 200),
@@ -43,7 +43,7 @@ class OperatorsTest {
 
     @Test
     void each_route_needs_its_role(@TempDir Path folder) throws Exception {
-        var file = Files.write(folder.resolve("tokens"), List.of(STRANGER.line(), VIEWER.line(), OPERATOR.line()));
+        var file = Files.write(folder.resolve("tokens"), List.of(WITHOUT_ROLE.line(), VIEWER.line(), OPERATOR.line()));
         var settings = ConfigFactory.parseMap(
                 Map.of("parvi.security.operators", "signed-in", "parvi.security.tokens", file.toString()));
         try (var signIn = SignIn.start(SecuritySettings.from(settings.withFallback(ConfigFactory.load())));
@@ -57,7 +57,7 @@ class OperatorsTest {
                     .onSlow("DELETE", "/edge/**", request -> Answer.text(200, "text/plain", "yes"))
                     .start();
             for (var route : EXPECTED.entrySet()) {
-                var callers = List.of("", "invalid", STRANGER.token(), VIEWER.token(), OPERATOR.token());
+                var callers = List.of("", "invalid", WITHOUT_ROLE.token(), VIEWER.token(), OPERATOR.token());
                 for (var i = 0; i < callers.size(); i++)
                     assertThat(status(server, route.getKey(), callers.get(i)))
                             .as(route.getKey() + " by caller " + i)

@@ -12,9 +12,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HandshakesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private final Handshakes handshakes = new Handshakes(null, PATIENCE);
+    private final Handshakes handshakes = new Handshakes(null, TIMEOUT);
 
     @Test
     void the_kernel_accepts_connections_for_a_frozen_process() throws IOException {
@@ -36,16 +36,16 @@ class HandshakesTest {
 
     @Test
     void an_unknown_host_gives_no_result() throws IOException {
-        var nobody = InetSocketAddress.createUnresolved("nobody.invalid", 1);
+        var unresolved = InetSocketAddress.createUnresolved("nobody.invalid", 1);
 
-        assertThat(handshakes.with(List.of(nobody))).containsEntry(nobody, Answer.NONE);
+        assertThat(handshakes.with(List.of(unresolved))).containsEntry(unresolved, Answer.NONE);
     }
 
     @Test
     void connections_use_the_given_local_address() throws IOException {
         var from = new InetSocketAddress("127.0.0.1", 0);
         try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            assertThat(new Handshakes(from, PATIENCE).with(List.of(addressOf(server))))
+            assertThat(new Handshakes(from, TIMEOUT).with(List.of(addressOf(server))))
                     .containsEntry(addressOf(server), Answer.ACCEPTED);
             try (var accepted = server.accept()) {
                 assertThat(accepted.getInetAddress()).isEqualTo(from.getAddress());

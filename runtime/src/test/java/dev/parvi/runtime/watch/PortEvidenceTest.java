@@ -14,41 +14,41 @@ class PortEvidenceTest {
     void a_port_that_refuses_twice_has_no_process() {
         var refuses = Map.of("B", Answer.REFUSED, "C", Answer.ACCEPTED);
 
-        assertThat(evidence.judge(refuses, Set.of(), 3)).isEmpty();
-        assertThat(evidence.judge(refuses, Set.of(), 3)).containsExactly("B");
+        assertThat(evidence.evaluate(refuses, Set.of(), 3)).isEmpty();
+        assertThat(evidence.evaluate(refuses, Set.of(), 3)).containsExactly("B");
     }
 
     @Test
     void an_accepted_connection_resets_the_evidence() {
         var refuses = Map.of("B", Answer.REFUSED, "C", Answer.ACCEPTED);
-        evidence.judge(refuses, Set.of(), 3);
-        evidence.judge(Map.of("B", Answer.ACCEPTED, "C", Answer.ACCEPTED), Set.of(), 3);
+        evidence.evaluate(refuses, Set.of(), 3);
+        evidence.evaluate(Map.of("B", Answer.ACCEPTED, "C", Answer.ACCEPTED), Set.of(), 3);
 
-        assertThat(evidence.judge(refuses, Set.of(), 3)).isEmpty();
+        assertThat(evidence.evaluate(refuses, Set.of(), 3)).isEmpty();
     }
 
     @Test
-    void a_silent_machine_is_lost_if_the_failure_detector_agrees() {
-        var silent = Map.of("B", Answer.NONE, "C", Answer.ACCEPTED);
-        for (var look = 0; look < 2 * PortEvidence.SILENCES; look++)
-            assertThat(evidence.judge(silent, Set.of(), 3)).isEmpty();
+    void an_unresponsive_machine_is_lost_if_the_failure_detector_agrees() {
+        var unresponsive = Map.of("B", Answer.NONE, "C", Answer.ACCEPTED);
+        for (var round = 0; round < 2 * PortEvidence.SILENCES; round++)
+            assertThat(evidence.evaluate(unresponsive, Set.of(), 3)).isEmpty();
 
-        assertThat(evidence.judge(silent, Set.of("B"), 3)).containsExactly("B");
+        assertThat(evidence.evaluate(unresponsive, Set.of("B"), 3)).containsExactly("B");
     }
 
     @Test
     void an_unreachable_node_with_an_open_port_may_recover() {
         var frozen = Map.of("B", Answer.ACCEPTED, "C", Answer.ACCEPTED);
-        for (var look = 0; look < 100; look++)
-            assertThat(evidence.judge(frozen, Set.of("B"), 3)).isEmpty();
+        for (var round = 0; round < 100; round++)
+            assertThat(evidence.evaluate(frozen, Set.of("B"), 3)).isEmpty();
     }
 
     @Test
     void a_minority_removes_no_member() {
-        for (var look = 0; look < 100; look++) {
-            assertThat(evidence.judge(Map.of("B", Answer.NONE, "C", Answer.NONE), Set.of("B", "C"), 3))
+        for (var round = 0; round < 100; round++) {
+            assertThat(evidence.evaluate(Map.of("B", Answer.NONE, "C", Answer.NONE), Set.of("B", "C"), 3))
                     .isEmpty();
-            assertThat(evidence.judge(Map.of("B", Answer.REFUSED), Set.of("B"), 2))
+            assertThat(evidence.evaluate(Map.of("B", Answer.REFUSED), Set.of("B"), 2))
                     .isEmpty();
         }
     }
@@ -56,18 +56,18 @@ class PortEvidenceTest {
     @Test
     void unreachable_nodes_without_observation_count_as_absent() {
         var watched = Map.of("B", Answer.REFUSED, "C", Answer.ACCEPTED);
-        evidence.judge(watched, Set.of("D", "E"), 5);
+        evidence.evaluate(watched, Set.of("D", "E"), 5);
 
-        assertThat(evidence.judge(watched, Set.of("D", "E"), 5)).isEmpty();
-        assertThat(evidence.judge(watched, Set.of("E"), 5)).containsExactly("B");
+        assertThat(evidence.evaluate(watched, Set.of("D", "E"), 5)).isEmpty();
+        assertThat(evidence.evaluate(watched, Set.of("E"), 5)).containsExactly("B");
     }
 
     @Test
     void a_paused_observer_starts_again() {
         var refuses = Map.of("B", Answer.REFUSED, "C", Answer.ACCEPTED);
-        evidence.judge(refuses, Set.of(), 3);
+        evidence.evaluate(refuses, Set.of(), 3);
         evidence.forget();
 
-        assertThat(evidence.judge(refuses, Set.of(), 3)).isEmpty();
+        assertThat(evidence.evaluate(refuses, Set.of(), 3)).isEmpty();
     }
 }

@@ -12,25 +12,25 @@ class RemovalEvidenceTest {
 
     @Test
     void a_missing_former_member_was_removed() {
-        assertThat(evidence.judge(ALL, Set.of("c"))).isEmpty();
-        assertThat(evidence.judge(Set.of("a", "b"), Set.of())).isEmpty();
-        assertThat(evidence.judge(Set.of("a", "b"), Set.of())).containsExactly("c");
+        assertThat(evidence.evaluate(ALL, Set.of("c"))).isEmpty();
+        assertThat(evidence.evaluate(Set.of("a", "b"), Set.of())).isEmpty();
+        assertThat(evidence.evaluate(Set.of("a", "b"), Set.of())).containsExactly("c");
     }
 
     @Test
     void a_leaving_member_was_not_removed() {
-        evidence.judge(ALL, Set.of("c"));
-        evidence.judge(ALL, Set.of());
-        evidence.judge(Set.of("a", "b"), Set.of());
-        assertThat(evidence.judge(Set.of("a", "b"), Set.of())).isEmpty();
+        evidence.evaluate(ALL, Set.of("c"));
+        evidence.evaluate(ALL, Set.of());
+        evidence.evaluate(Set.of("a", "b"), Set.of());
+        assertThat(evidence.evaluate(Set.of("a", "b"), Set.of())).isEmpty();
     }
 
     /** To a node that stops, or was removed while it was frozen, all other nodes seem to disappear. */
     @Test
     void a_removed_node_reports_no_removals() {
-        evidence.judge(ALL, Set.of("b", "c"));
-        evidence.judge(Set.of("a", "b"), Set.of("b"));
-        assertThat(evidence.judge(Set.of(), Set.of())).isEmpty();
-        assertThat(evidence.judge(Set.of(), Set.of())).isEmpty();
+        evidence.evaluate(ALL, Set.of("b", "c"));
+        evidence.evaluate(Set.of("a", "b"), Set.of("b"));
+        assertThat(evidence.evaluate(Set.of(), Set.of())).isEmpty();
+        assertThat(evidence.evaluate(Set.of(), Set.of())).isEmpty();
     }
 }

@@ -16,17 +16,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code parvi consumers} command: shows what waits for consumers, and repeats or skips events that failed. */
+/** The {@code parvi consumers} command: shows the backlog of consumers, and retries or skips failed events. */
 @Command(
         name = "consumers",
-        description = "Shows consumers with the events that wait for them, and repeats or skips events that failed.",
+        description = "Shows the backlog of each consumer, and retries or skips failed events.",
         sortOptions = false,
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "An event that fails delays the later events of its entity. It is repeated for a day with longer and",
-            "longer pauses, and then waits for --retry or --skip.",
+            "An event that fails delays the later events of its entity. It is retried for a day with increasingly",
+            "long pauses, and then waits for --retry or --skip.",
             "",
             "Examples:",
             "  parvi consumers",
@@ -44,7 +44,7 @@ public final class ConsumersCommand implements Callable<Integer> {
     private @Nullable Change change;
 
     @Mixin
-    private AskedNode node = new AskedNode();
+    private ManagementClient node = new ManagementClient();
 
     @Option(names = "--json", description = "Print a JSON object.")
     private boolean json;
@@ -58,7 +58,7 @@ public final class ConsumersCommand implements Callable<Integer> {
             throw StartFailure.usage("Specify the consumer, such as parvi consumers follow-ups.");
         var url = node.url();
         var out = spec.commandLine().getOut();
-        var answer = node.ask(url, name == null ? "/consumers" : "/consumers/" + AskedNode.segment(name));
+        var answer = node.ask(url, name == null ? "/consumers" : "/consumers/" + ManagementClient.segment(name));
         if (change != null) {
             var changed = change.send(node, url, String.valueOf(name), read(answer));
             out.println(json ? changed : change.result());
@@ -70,7 +70,7 @@ public final class ConsumersCommand implements Callable<Integer> {
 
     private static ConsumersView read(String answer) {
         var all = ConsumersView.newBuilder();
-        AskedNode.read(answer, all);
+        ManagementClient.read(answer, all);
         return all.build();
     }
 
@@ -86,8 +86,8 @@ public final class ConsumersCommand implements Callable<Integer> {
                 ROW,
                 consumer.getName(),
                 consumer.getEntityType(),
-                consumer.hasWaitingSince() ? Words.age(consumer.getWaitingSince(), now) : "0 s",
-                Words.count(consumer.getHeldCount()));
+                consumer.hasWaitingSince() ? TextFormats.age(consumer.getWaitingSince(), now) : "0 s",
+                TextFormats.count(consumer.getHeldCount()));
         if (consumer.getHeldCount() > 0)
             out.printf(Locale.ROOT, HELD, "ENTITY", "REVISION", "ATTEMPTS", "NEXT", "FAILURE");
         consumer.getHeldList().forEach(held -> print(held, out));
@@ -98,32 +98,32 @@ public final class ConsumersCommand implements Callable<Integer> {
                 Locale.ROOT,
                 HELD,
                 held.getEntity(),
-                Words.count(held.getRevision()),
-                Words.count(held.getAttempts()),
-                held.hasNextAttempt() ? Words.clock(held.getNextAttempt()) : "by --retry",
+                TextFormats.count(held.getRevision()),
+                TextFormats.count(held.getAttempts()),
+                held.hasNextAttempt() ? TextFormats.clock(held.getNextAttempt()) : "by --retry",
                 held.getFailure().replaceAll("\\p{Cntrl}+", " "));
     }
 
     /** A change of the consumer's position. */
     static final class Change {
-        @Option(names = "--retry", paramLabel = "ENTITY", description = "Repeat the event of this entity that failed.")
+        @Option(names = "--retry", paramLabel = "ENTITY", description = "Retry the failed event of this entity.")
         private @Nullable String retry;
 
-        @Option(names = "--skip", paramLabel = "ENTITY", description = "Skip the event of this entity that failed.")
+        @Option(names = "--skip", paramLabel = "ENTITY", description = "Skip the failed event of this entity.")
         private @Nullable String skip;
 
         @Option(
                 names = "--reset",
                 paramLabel = "POSITION",
-                description = "Start again with the first event, or leave out all events until now: first or end.")
+                description = "Start again with the first event, or skip all existing events: first or end.")
         private @Nullable String reset;
 
         /** Returns the response of the node. */
-        private String send(AskedNode node, String url, String consumer, ConsumersView known) {
-            var name = AskedNode.segment(consumer);
+        private String send(ManagementClient node, String url, String consumer, ConsumersView known) {
+            var name = ManagementClient.segment(consumer);
             if (reset != null) return node.post(url, "/consumers/reset/" + name, reset);
-            if (retry != null) return node.post(url, "/consumers/retry/" + name + AskedNode.entityPath(retry), "");
-            var path = AskedNode.entityPath(String.valueOf(skip));
+            if (retry != null) return node.post(url, "/consumers/retry/" + name + ManagementClient.entityPath(retry), "");
+            var path = ManagementClient.entityPath(String.valueOf(skip));
             return node.post(url, "/consumers/skip/" + name + path + "?revision=" + failed(known), "");
         }
 

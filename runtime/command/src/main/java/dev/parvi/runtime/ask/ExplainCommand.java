@@ -32,7 +32,7 @@ public final class ExplainCommand implements Callable<Integer> {
     private String entity = "";
 
     @Mixin
-    private AskedNode node = new AskedNode();
+    private ManagementClient node = new ManagementClient();
 
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
@@ -42,7 +42,7 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        var path = "/explain" + AskedNode.entityPath(entity);
+        var path = "/explain" + ManagementClient.entityPath(entity);
         var answer = node.ask(node.url(), path);
         var out = spec.commandLine().getOut();
         if (json) out.println(answer);
@@ -53,7 +53,7 @@ public final class ExplainCommand implements Callable<Integer> {
 
     private static void print(String answer, PrintWriter out) {
         var explanation = Explanation.newBuilder();
-        AskedNode.read(answer, explanation);
+        ManagementClient.read(answer, explanation);
         new ExplanationText(explanation.build(), Instant.now()).print(out);
     }
 }

@@ -47,7 +47,7 @@ final class ExplanationText {
                 row(
                         out,
                         "failed write",
-                        Words.age(failure.getTime(), now) + " ago on "
+                        TextFormats.age(failure.getTime(), now) + " ago on "
                                 + node.getNode().getName() + ": " + failure.getWhat());
         for (var silent : known.getSilentList()) row(out, "no answer", silent);
         printFindings(out);
@@ -69,7 +69,7 @@ final class ExplanationText {
                     case LEAVING -> " is being removed from memory" + at + ".";
                     default ->
                         " is in memory" + at + ", at revision "
-                                + Words.count(node.getLive().getRevision()) + ".";
+                                + TextFormats.count(node.getLive().getRevision()) + ".";
                 };
     }
 
@@ -92,24 +92,24 @@ final class ExplanationText {
         if (stored.getRevision() == 0) return "nothing";
         var snapshot = stored.getSnapshotRevision() == 0
                 ? "no snapshot"
-                : "snapshot at " + Words.count(stored.getSnapshotRevision()) + ", "
-                        + Words.age(stored.getSnapshotTime(), now) + " old, "
-                        + Words.count(stored.getSnapshotBytes()) + " bytes";
-        return "revision " + Words.count(stored.getRevision()) + "; " + snapshot;
+                : "snapshot at " + TextFormats.count(stored.getSnapshotRevision()) + ", "
+                        + TextFormats.age(stored.getSnapshotTime(), now) + " old, "
+                        + TextFormats.count(stored.getSnapshotBytes()) + " bytes";
+        return "revision " + TextFormats.count(stored.getRevision()) + "; " + snapshot;
     }
 
     private void print(NodeView node, PrintWriter out) {
         var live = node.getLive();
-        row(out, "in memory", "for " + Words.age(live.getSince(), now) + ", " + reading(live));
+        row(out, "in memory", "for " + TextFormats.age(live.getSince(), now) + ", " + reading(live));
         if (!node.getQuarantined().isEmpty()) row(out, "quarantined", node.getQuarantined());
-        row(out, "state", Words.count(live.getStateBytes()) + " bytes");
+        row(out, "state", TextFormats.count(live.getStateBytes()) + " bytes");
         row(
                 out,
                 "commands",
-                Words.count(live.getCommands()) + "; recently " + Words.rate(live.getCommandsPerSecond())
-                        + " per second, " + Words.percent(live.getShare()) + " of its node; "
-                        + Words.count(live.getMailbox()) + " wait");
-        var oldest = live.hasOldestOutcome() ? ", the oldest for " + Words.age(live.getOldestOutcome(), now) : "";
+                TextFormats.count(live.getCommands()) + "; recently " + TextFormats.rate(live.getCommandsPerSecond())
+                        + " per second, " + TextFormats.percent(live.getShare()) + " of its node; "
+                        + TextFormats.count(live.getMailbox()) + " wait");
+        var oldest = live.hasOldestOutcome() ? ", the oldest for " + TextFormats.age(live.getOldestOutcome(), now) : "";
         row(
                 out,
                 "outcomes",
@@ -120,9 +120,9 @@ final class ExplanationText {
     private static String reading(LiveView live) {
         var from = live.getRestoredRevision() == 0
                 ? ""
-                : " from a snapshot at " + Words.count(live.getRestoredRevision()) + " on";
+                : " from a snapshot at " + TextFormats.count(live.getRestoredRevision()) + " on";
         return (live.getPhase() == Phase.RECOVERING ? "reading for " : "read in ")
-                + Words.seconds(live.getRecovery())
+                + TextFormats.seconds(live.getRecovery())
                 + from;
     }
 
@@ -143,22 +143,22 @@ final class ExplanationText {
             out.printf(
                     Locale.ROOT,
                     "  %-12s  %-16s  %-20s  %9s  %9s  %9s  %9s%n",
-                    Words.clock(command.getTime()),
+                    TextFormats.clock(command.getTime()),
                     command.getMethod(),
                     command.getStage() == Stage.ANSWERED ? command.getOutcome() : "in progress",
-                    Words.seconds(command.getMailbox()),
-                    Words.seconds(command.getLookUp()),
-                    Words.seconds(command.getCode()),
-                    Words.seconds(command.getStore()));
+                    TextFormats.seconds(command.getMailbox()),
+                    TextFormats.seconds(command.getLookUp()),
+                    TextFormats.seconds(command.getCode()),
+                    TextFormats.seconds(command.getStore()));
     }
 
     private static String events(PendingEvents pending) {
         if (pending.getRevision() == 0) return "all events, and many others come first";
         var held = pending.getHeld();
-        var revision = "revision " + Words.count(pending.getRevision());
+        var revision = "revision " + TextFormats.count(pending.getRevision());
         if (held.getAttempts() == 0) return revision;
-        return revision + "; " + Words.count(held.getAttempts()) + " attempts failed"
-                + (held.hasNextAttempt() ? ", the next is at " + Words.clock(held.getNextAttempt()) : "");
+        return revision + "; " + TextFormats.count(held.getAttempts()) + " attempts failed"
+                + (held.hasNextAttempt() ? ", the next is at " + TextFormats.clock(held.getNextAttempt()) : "");
     }
 
     private void printFindings(PrintWriter out) {

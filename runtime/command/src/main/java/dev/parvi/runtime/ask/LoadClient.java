@@ -45,9 +45,9 @@ final class LoadClient implements Runnable {
     }
 
     /** Checks first that the node has accounts, so that a wrong URL is reported at once instead of being treated as an outage. */
-    static void requireAccounts(SignedInClient client, String url, Duration patience) {
+    static void requireAccounts(SignedInClient client, String url, Duration timeout) {
         var first = new LoadClient(client, url, 0);
-        if (first.answer(HttpRequest.newBuilder(URI.create(first.account)), patience)
+        if (first.answer(HttpRequest.newBuilder(URI.create(first.account)), timeout)
                 .isPresent()) return;
         if (first.wasUnauthorized) throw StartFailure.usage(SignInOptions.TOKEN_MISSING);
         throw StartFailure.of(
@@ -90,7 +90,7 @@ final class LoadClient implements Runnable {
         return failed.get();
     }
 
-    /** Repeats the request until the status is 200 and returns the body. Returns an empty result if the time is over. */
+    /** Repeats the request until the status is 200 and returns the body. Returns an empty result after the timeout. */
     private Optional<String> answer(HttpRequest.Builder request, Duration timeout) {
         var begin = System.nanoTime();
         while (System.nanoTime() - begin < timeout.toNanos()) {
@@ -99,8 +99,8 @@ final class LoadClient implements Runnable {
                 if (answer.statusCode() == OK) return Optional.of(answer.body());
                 lastFailure = "status " + answer.statusCode();
                 wasUnauthorized = answer.statusCode() == UNAUTHORIZED;
-            } catch (IOException silent) {
-                lastFailure = silent.toString();
+            } catch (IOException unavailable) {
+                lastFailure = unavailable.toString();
                 wasUnauthorized = false;
             } catch (InterruptedException ended) {
                 Thread.currentThread().interrupt();

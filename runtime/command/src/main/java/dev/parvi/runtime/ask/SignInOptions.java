@@ -54,7 +54,7 @@ public final class SignInOptions {
                 : Optional.of(TlsFolder.openForClient(certificates));
     }
 
-    /** Returns the token, or an empty text. It is no option, because other users of the machine can read the options of a process. */
+    /** Returns the token, or an empty string. It is not an option, because other users of the machine can read the options of a process. */
     private String token() {
         if (tokenFile == null)
             return System.getenv().getOrDefault("PARVI_TOKEN", "").strip();

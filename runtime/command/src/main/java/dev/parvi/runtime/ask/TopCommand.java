@@ -33,7 +33,7 @@ public final class TopCommand implements Callable<Integer> {
     private static final int MAX_MAX = 50;
 
     @Mixin
-    private AskedNode node = new AskedNode();
+    private ManagementClient node = new ManagementClient();
 
     @Option(
             names = "--every",
@@ -79,7 +79,7 @@ public final class TopCommand implements Callable<Integer> {
 
     private void print(String answer, PrintWriter out) {
         var top = Top.newBuilder();
-        AskedNode.read(answer, top);
+        ManagementClient.read(answer, top);
         TopText.print(top.build(), max, Instant.now(), out);
     }
 }

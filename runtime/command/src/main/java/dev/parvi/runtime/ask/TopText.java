@@ -21,7 +21,7 @@ final class TopText {
         var perSecond = top.getNodesList().stream()
                 .mapToDouble(NodeTop::getCommandsPerSecond)
                 .sum();
-        out.println(Words.rate(perSecond) + " commands per second, " + now.truncatedTo(ChronoUnit.SECONDS));
+        out.println(TextFormats.rate(perSecond) + " commands per second, " + now.truncatedTo(ChronoUnit.SECONDS));
         out.println();
         out.printf(Locale.ROOT, NODE, "NODE", "MANAGEMENT", "COMMANDS/S", "IN MEMORY");
         for (var node : top.getNodesList())
@@ -30,8 +30,8 @@ final class TopText {
                     NODE,
                     node.getNode().getName(),
                     node.getNode().getManagement(),
-                    Words.rate(node.getCommandsPerSecond()),
-                    Words.count(node.getLiveEntities()));
+                    TextFormats.rate(node.getCommandsPerSecond()),
+                    TextFormats.count(node.getLiveEntities()));
         for (var silent : top.getSilentList()) out.printf(Locale.ROOT, "%-36s  does not respond%n", silent);
         rows("TYPE", top.getTypesList(), out);
         rows("ENTITY", top.getEntitiesList().stream().limit(max).toList(), out);
@@ -46,10 +46,10 @@ final class TopText {
                     ROW,
                     row.getName(),
                     row.getNode(),
-                    Words.rate(row.getCommandsPerSecond()),
-                    Words.seconds(row.getMailbox()),
-                    Words.seconds(row.getCode()),
-                    Words.seconds(row.getStore()),
-                    Words.percent(row.getCodeShare()));
+                    TextFormats.rate(row.getCommandsPerSecond()),
+                    TextFormats.seconds(row.getMailbox()),
+                    TextFormats.seconds(row.getCode()),
+                    TextFormats.seconds(row.getStore()),
+                    TextFormats.percent(row.getCodeShare()));
     }
 }

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One node of {@code parvi cluster}: a child process with the same JVM, options and class path as this one. */
 final class ChildNode {
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration STOP_MAX = Duration.ofSeconds(100);
     private static final Duration READ_TIMEOUT = Duration.ofMillis(5_000);
 
@@ -76,9 +76,9 @@ final class ChildNode {
                     .findFirst();
             var http = contactPoint.flatMap(url -> findClientAddress(client, url));
             if (http.isPresent()) {
-                return who() + "  " + http.get() + "  management " + contactPoint.orElseThrow();
+                return label() + "  " + http.get() + "  management " + contactPoint.orElseThrow();
             }
-            Thread.sleep(LOOK_INTERVAL.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         }
         throw StartFailure.of(
                 StartFailure.Exit.JOIN,
@@ -134,10 +134,10 @@ final class ChildNode {
     /** Returns a line about a node that ended on its own. */
     String endMessage() {
         var why = lastFailure().map(reason -> ": " + reason).orElse("; the others continue");
-        return who() + "  ended with " + process.exitValue() + why;
+        return label() + "  ended with " + process.exitValue() + why;
     }
 
-    private String who() {
+    private String label() {
         return "node " + number + "  pid " + process.pid();
     }
 

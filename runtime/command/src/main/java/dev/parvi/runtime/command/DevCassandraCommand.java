@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 /** The {@code parvi dev cassandra} command: runs Cassandra servers on this machine, as long as this process runs. */
 @Command(
         name = "cassandra",
-        description = "Runs Cassandra on this machine, one node or a ring of three. Requires a JDK 17.",
+        description = "Runs Cassandra on this machine, one node or a cluster of three. Requires a JDK 17.",
         sortOptions = false,
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
             "  parvi dev cassandra --port 0                      a free port, the same one next time"
         })
 final class DevCassandraCommand implements Callable<Integer> {
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     @Option(names = "--nodes", paramLabel = "N", defaultValue = "1", description = "1 or 3 nodes. Default: 1")
     private int nodes;
@@ -79,36 +79,36 @@ final class DevCassandraCommand implements Callable<Integer> {
     }
 
     private CassandraServers start(PrintWriter out) {
-        // A single server must sync a write before it acknowledges it, or a kill could lose it. Three servers have
-        // replicas.
+        // A single server must sync a write before it acknowledges it, or a kill could lose it.
+        // Three servers have replicas.
         var sync = nodes == 1 ? CommitLogSync.BATCH : CommitLogSync.PERIODIC;
         try {
             return CassandraServers.start(
                     nodes,
                     data,
                     CassandraOptions.standard().withPort(port).withCommitLogSync(sync),
-                    line -> say(out, line));
+                    line -> printLine(out, line));
         } catch (CassandraFailure e) {
             throw StartFailure.of(StartFailure.Exit.MACHINE, e.sentence());
         }
     }
 
     private static void announce(CassandraServers ring, PrintWriter out) {
-        say(out, "");
-        ring.nodes().forEach(node -> say(out, node.toString()));
+        printLine(out, "");
+        ring.nodes().forEach(node -> printLine(out, node.toString()));
         var contact = ring.contactPoint();
-        say(out, "");
-        say(out, "parvi run --store cassandra://" + contact.getHostString() + ":" + contact.getPort());
+        printLine(out, "");
+        printLine(out, "parvi run --store cassandra://" + contact.getHostString() + ":" + contact.getPort());
     }
 
     private void awaitEndOfAll(CassandraServers ring, PrintWriter out) throws InterruptedException {
         var left = new ArrayList<>(ring.nodes());
         while (!left.isEmpty()) {
-            Thread.sleep(LOOK_INTERVAL.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
             var dead = left.stream().filter(node -> !node.isAlive()).toList();
             // The nodes were stopped on purpose.
             if (isOver.get()) return;
-            dead.forEach(node -> say(out, node + "  ended"));
+            dead.forEach(node -> printLine(out, node + "  ended"));
             left.removeAll(dead);
         }
     }
@@ -122,7 +122,7 @@ final class DevCassandraCommand implements Callable<Integer> {
         Runtime.getRuntime().halt(StartFailure.Exit.OK.code());
     }
 
-    private static void say(PrintWriter out, String line) {
+    private static void printLine(PrintWriter out, String line) {
         out.println(line);
         out.flush();
     }

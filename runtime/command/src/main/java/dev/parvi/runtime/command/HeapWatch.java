@@ -19,7 +19,7 @@ final class HeapWatch {
     private static final int FAILURES_MAX = 3;
     private static final int PIECE_BYTES = 64 << 10;
     /** With this share of the heap free, nothing needs to be allocated: that would cost an idle node a garbage collection every few seconds. */
-    private static final int PLENTY_SHARE = 8;
+    private static final int SUFFICIENT_SHARE = 8;
     /** The share of the heap that must be free. With less, the JVM spends most of its time on garbage collection. */
     private static final int SHARE = 256;
 
@@ -54,7 +54,7 @@ final class HeapWatch {
         }
         try {
             OUTPUT.write(LAST_WORDS);
-        } catch (IOException unheard) {
+        } catch (IOException ignored) {
             // The exit code reports the failure as well.
         } finally {
             Runtime.getRuntime().halt(EXIT_CODE);
@@ -64,7 +64,7 @@ final class HeapWatch {
     private static boolean hasRoom(int pieces) {
         var runtime = Runtime.getRuntime();
         var free = runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
-        if (free > runtime.maxMemory() / PLENTY_SHARE) return true;
+        if (free > runtime.maxMemory() / SUFFICIENT_SHARE) return true;
         try {
             var room = new byte[pieces][];
             for (var piece = 0; piece < pieces; piece++) room[piece] = new byte[PIECE_BYTES];

@@ -100,8 +100,8 @@ final class HistoryCommand implements Callable<Integer> {
             print(store, known, out);
             if (!json) out.println(entity + " is at revision " + head + ".");
         } catch (CompletionException failure) {
-            if (failure.getCause() instanceof NotServing silent)
-                throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(silent.getMessage()));
+            if (failure.getCause() instanceof NotServing unavailable)
+                throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(unavailable.getMessage()));
             if (!(failure.getCause() instanceof DamagedRecord damaged)) throw failure;
             throw StartFailure.of(StartFailure.Exit.DAMAGE, NodeSettings.sentence(damaged.getMessage()));
         } finally {

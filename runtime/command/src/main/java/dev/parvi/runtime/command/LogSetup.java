@@ -30,7 +30,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** Configures logging to standard output: Parvi and entities from INFO, libraries from WARN. */
 public final class LogSetup {
-    /** Loggers that are shown from a higher level on. */
+    /** Loggers with a higher minimum level. */
     private static final Map<String, Level> QUIETER = Map.ofEntries(
             entry("org.apache.pekko", Level.WARN),
             entry("org.apache.kafka", Level.WARN),
@@ -108,7 +108,7 @@ public final class LogSetup {
         install(layout instanceof HumanLayout ? new ShortTraceLayout(loader) : layout);
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) return;
         context.getLogger("dev.parvi").setLevel(Level.WARN);
-        // Warnings about delays are of no use with one node, which starts again and again.
+        // Warnings about delays are of no use with one node, which restarts frequently.
         context.getLogger("org.apache.pekko.cluster").setLevel(Level.ERROR);
     }
 
@@ -129,12 +129,12 @@ public final class LogSetup {
     }
 
     private static Layout<ILoggingEvent> layout(NodeSettings.LogStyle style, String node) {
-        boolean forPeople =
+        boolean isHumanReadable =
                 style == NodeSettings.LogStyle.HUMAN || (style == NodeSettings.LogStyle.AUTO && isTerminal());
-        return forPeople ? new HumanLayout() : new JsonLayout(node);
+        return isHumanReadable ? new HumanLayout() : new JsonLayout(node);
     }
 
-    /** Formats a line for people: time, level, logger and message. */
+    /** Formats a human-readable line: time, level, logger and message. */
     static class HumanLayout extends LayoutBase<ILoggingEvent> {
         private static final DateTimeFormatter TIME =
                 DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
@@ -195,7 +195,7 @@ public final class LogSetup {
     /** Formats a line as a JSON object. The list of keys is closed, so that a log store needs only one mapping. */
     static final class JsonLayout extends LayoutBase<ILoggingEvent> {
         /**
-         * Describe the command that the line belongs to: its entity and revision, and the trace id if the request had a {@code
+         * These keys describe the command that the line belongs to: its entity and revision, and the trace id if the request had a {@code
          * traceparent}. The others are those of the audit log.
          */
         private static final List<String> OF_CONTEXT =
@@ -232,7 +232,7 @@ public final class LogSetup {
                         json.writeStringField("logger", event.getLoggerName());
                         json.writeStringField("thread", event.getThreadName());
                         json.writeStringField("message", event.getFormattedMessage());
-                        // The thread may work for another entity than the line is about.
+                        // The line may concern a different entity than the one that the thread works for.
                         var context = new HashMap<>(event.getMDCPropertyMap());
                         var pairs = event.getKeyValuePairs();
                         if (pairs != null) pairs.forEach(pair -> context.put(pair.key, String.valueOf(pair.value)));

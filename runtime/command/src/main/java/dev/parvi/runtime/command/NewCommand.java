@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code parvi new}: a Maven project with one entity, its test and what runs it. */
+/** The {@code parvi new} command: creates a runnable Maven project with one entity and its test. */
 @Command(
         name = "new",
         description = "Creates a Maven project with one entity and its test, ready to run.",
@@ -53,10 +53,10 @@ final class NewCommand implements Runnable {
     public void run() {
         var name = String.valueOf(folder.getFileName());
         if (!name.matches(NAME))
-            throw StartFailure.usage("\"" + name + "\" cannot name a project: use small letters, digits and hyphens.");
+            throw StartFailure.usage("\"" + name + "\" cannot name a project: use lowercase letters, digits and hyphens.");
         var wanted = packageName.isEmpty() ? "com.example." + name.replaceAll("[-_]", "") : packageName;
         if (!SourceVersion.isName(wanted) || !wanted.equals(wanted.toLowerCase(Locale.ROOT)))
-            throw StartFailure.usage("\"" + wanted + "\" is no name of a Java package: set --package.");
+            throw StartFailure.usage("\"" + wanted + "\" is not a Java package name: set --package.");
         if (Files.exists(folder))
             throw StartFailure.of(StartFailure.Exit.MACHINE, folder + " exists already; nothing was written.");
         var values = Map.of("name", name, "package", wanted, "version", Node.version());

@@ -55,7 +55,7 @@ import picocli.CommandLine.ParameterException;
             "  parvi openapi > openapi.json       the OpenAPI document of the entities",
             "  parvi explain account/alice        where an entity is, and why it is slow",
             "  parvi top                          the busiest entities, types and nodes",
-            "  parvi consumers                    what waits for consumers, and events that failed",
+            "  parvi consumers                    the backlog and the failed events of consumers",
             "  parvi history account/alice        the events of one entity",
             "  parvi export backup.parvi          a backup of the store",
             "  parvi store migrate --store URL    create or migrate the tables of a store",
@@ -82,7 +82,7 @@ public final class Parvi {
         try {
             return commandLine(command).execute(arguments);
         } catch (Throwable fatal) {
-            say(new PrintWriter(System.err, false, Charset.defaultCharset()), "Unexpected error: " + fatal + ".");
+            printLine(new PrintWriter(System.err, false, Charset.defaultCharset()), "Unexpected error: " + fatal + ".");
             return StartFailure.Exit.FAULT.code();
         }
     }
@@ -107,21 +107,21 @@ public final class Parvi {
     private static int onWrongOption(ParameterException failure, String[] arguments) {
         var command = failure.getCommandLine();
         var sentence = String.valueOf(failure.getMessage()).lines().findFirst().orElse("Invalid command");
-        say(command.getErr(), sentence + "; see " + command.getCommandSpec().qualifiedName() + " --help.");
+        printLine(command.getErr(), sentence + "; see " + command.getCommandSpec().qualifiedName() + " --help.");
         return StartFailure.Exit.USAGE.code();
     }
 
     private static int onFailure(Exception failure, CommandLine command) {
         if (failure instanceof StartFailure known) {
-            say(command.getErr(), known.sentence());
+            printLine(command.getErr(), known.sentence());
             return known.exit().code();
         }
         LoggerFactory.getLogger(Parvi.class).error("Parvi failed", failure);
-        say(command.getErr(), "Unexpected error: " + failure + "; see the log for details.");
+        printLine(command.getErr(), "Unexpected error: " + failure + "; see the log for details.");
         return StartFailure.Exit.FAULT.code();
     }
 
-    private static void say(PrintWriter out, String sentence) {
+    private static void printLine(PrintWriter out, String sentence) {
         out.println("parvi: " + sentence);
         out.flush();
     }

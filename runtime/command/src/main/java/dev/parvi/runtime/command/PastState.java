@@ -58,9 +58,9 @@ final class PastState {
             return machine.at(entity, id, when);
         } catch (IllegalArgumentException wrong) {
             throw StartFailure.usage(NodeSettings.sentence(wrong.getMessage()));
-        } catch (NotServing | CompletionException silent) {
+        } catch (NotServing | CompletionException unavailable) {
             throw StartFailure.of(
-                    StartFailure.Exit.MACHINE, "The store does not respond: " + silent.getMessage() + ".");
+                    StartFailure.Exit.MACHINE, "The store does not respond: " + unavailable.getMessage() + ".");
         } catch (CommandPipeline.Unreplayable | DamagedRecord unreadable) {
             throw StartFailure.of(StartFailure.Exit.DAMAGE, NodeSettings.sentence(unreadable.getMessage()));
         }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "  parvi token backup --role viewer --file /etc/parvi/tokens > backup.token"
         })
 final class TokenCommand implements Runnable {
-    @Parameters(paramLabel = "ID", description = "Who the script is, for rules, entities and the audit log.")
+    @Parameters(paramLabel = "ID", description = "The principal of the script, for rules, entities and the audit log.")
     private String id = "";
 
     @Option(names = "--role", paramLabel = "ROLE", description = "A role of the script. May be repeated.")

@@ -89,7 +89,7 @@ final class VerifyCommand extends TransferCommand {
             temporary = Files.createTempDirectory("parvi-verify");
         } catch (IOException failure) {
             throw StartFailure.of(
-                    StartFailure.Exit.MACHINE, "There is no place for temporary files: " + failure.getMessage() + ".");
+                    StartFailure.Exit.MACHINE, "Temporary files cannot be created: " + failure.getMessage() + ".");
         }
         var store = "sqlite:" + temporary.resolve("parvi.db");
         return super.config().withValue("parvi.persistence.store", ConfigValueFactory.fromAnyRef(store));

@@ -48,7 +48,7 @@ final class ConnectionForwarder implements AutoCloseable {
         return (InetSocketAddress) listener.getLocalSocketAddress();
     }
 
-    /** Lets new connections wait. */
+    /** Makes new connections wait. */
     void hold() {
         if (node.isDone()) node = new CompletableFuture<>();
     }
@@ -91,14 +91,14 @@ final class ConnectionForwarder implements AutoCloseable {
             copy(server, client);
             requests.get();
         } catch (IOException | ExecutionException ended) {
-            // One side has closed the connection, and so does this one.
+            // One side has closed the connection, so the other side is closed too.
             return;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Copies until the sender has finished, and then tells the receiver. */
+    /** Copies until the sender has finished, and then signals the end of the stream to the receiver. */
     private static void copy(Socket from, Socket to) {
         try {
             from.getInputStream().transferTo(to.getOutputStream());

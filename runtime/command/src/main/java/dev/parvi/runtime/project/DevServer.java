@@ -86,13 +86,13 @@ public final class DevServer implements AutoCloseable {
     /** Serves until the process ends. Throws {@link StartFailure} if a node cannot start for a reason outside the project. */
     public void run() throws InterruptedException {
         output.accept("Building the project");
-        var built = files.look();
+        var built = files.scan();
         reload(built);
         while (true) {
             var changed = files.awaitChange(built);
             long began = System.nanoTime();
             if (reload(changed))
-                say("reloaded " + names(ProjectFiles.difference(built, changed))
+                printLine("reloaded " + names(ProjectFiles.difference(built, changed))
                         + String.format(Locale.ROOT, " in %.1f s", (System.nanoTime() - began) / 1e9));
             built = changed;
         }
@@ -105,8 +105,8 @@ public final class DevServer implements AutoCloseable {
             return true;
         } catch (BuildFailure failure) {
             if (node == null) forwarder.refuse();
-            say(failure.lines());
-            say(node == null ? "Nothing runs; waiting for a change." : "The previous code still runs.");
+            printLine(failure.lines());
+            printLine(node == null ? "Nothing runs; waiting for a change." : "The previous code still runs.");
             return false;
         }
     }
@@ -145,7 +145,7 @@ public final class DevServer implements AutoCloseable {
             if (node != started) return;
             forwarder.refuse();
             node = null;
-            say(reason.map(StartFailure::sentence).orElse("The node has ended.")
+            printLine(reason.map(StartFailure::sentence).orElse("The node has ended.")
                     + " It starts again after the next change.");
         }
     }
@@ -169,7 +169,7 @@ public final class DevServer implements AutoCloseable {
         jars.close();
     }
 
-    private void say(String line) {
+    private void printLine(String line) {
         if (!isClosing) output.accept(line);
     }
 

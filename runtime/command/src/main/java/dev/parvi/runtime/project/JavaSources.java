@@ -27,7 +27,7 @@ final class JavaSources {
         this.project = project;
     }
 
-    /** Forgets the libraries, which may have changed. */
+    /** Discards the cached libraries, which may have changed. */
     void reset() throws IOException {
         if (manager != null) manager.close();
         manager = null;

@@ -71,7 +71,7 @@ final class MavenRun {
         return home == null ? name : Path.of(home, "bin", name).toString();
     }
 
-    /** Returns the lines that name a place in a file, or else what Maven says first. */
+    /** Returns the lines that refer to a position in a file, or otherwise the start of Maven's errors. */
     private String errors(List<String> output) {
         var places = output.stream()
                 .map(line -> MARKS.matcher(line).replaceFirst("").replace(project + "/", ""))

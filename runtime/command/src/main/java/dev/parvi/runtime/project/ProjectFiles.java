@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The files of a project that its code is built from. Changes are found by looking at times and lengths again and again, which works on
+ * The files of a project that its code is built from. Changes are found by polling modification times and sizes, which works on
  * every file system and however an editor saves.
  */
 final class ProjectFiles {
@@ -25,7 +25,7 @@ final class ProjectFiles {
     static final Path RESOURCES = Path.of("src", "main", "resources");
     static final Path POM = Path.of("pom.xml");
 
-    private static final long LOOK_INTERVAL_MILLIS = 100;
+    private static final long POLL_INTERVAL_MILLIS = 100;
     /** Editors save in several steps, such as deleting a file and renaming another. */
     private static final long SETTLE_MILLIS = 50;
     /** Backups, locks and temporary files of editors. */
@@ -34,7 +34,7 @@ final class ProjectFiles {
     private final Path project;
     private final Pause pause;
 
-    /** Waits between two looks at the files. */
+    /** Waits between two scans of the files. */
     interface Pause {
         void await(long millis) throws InterruptedException;
     }
@@ -47,7 +47,7 @@ final class ProjectFiles {
     }
 
     /** Returns the files by their paths in the project. */
-    Map<Path, Stamp> look() {
+    Map<Path, Stamp> scan() {
         var found = new TreeMap<Path, Stamp>();
         collect(POM, "xml", found);
         collect(JAVA, "java", found);
@@ -59,8 +59,8 @@ final class ProjectFiles {
     /** Waits until the files are different from these, and no longer change. */
     Map<Path, Stamp> awaitChange(Map<Path, Stamp> before) throws InterruptedException {
         while (true) {
-            pause.await(LOOK_INTERVAL_MILLIS);
-            var now = look();
+            pause.await(POLL_INTERVAL_MILLIS);
+            var now = scan();
             if (now.equals(before)) continue;
             var settled = awaitSettled(now);
             if (!settled.equals(before)) return settled;
@@ -71,7 +71,7 @@ final class ProjectFiles {
         var last = changing;
         while (true) {
             pause.await(SETTLE_MILLIS);
-            var now = look();
+            var now = scan();
             if (now.equals(last)) return now;
             last = now;
         }
@@ -95,7 +95,7 @@ final class ProjectFiles {
                 return FileVisitResult.CONTINUE;
             }
 
-            /** The file was removed while this looked. */
+            /** The file was removed during the scan. */
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException failure) {
                 return FileVisitResult.CONTINUE;

@@ -44,16 +44,16 @@ class LoadCommandIT {
     private final AtomicInteger deposits = new AtomicInteger();
     private final ExecutorService threads = Executors.newFixedThreadPool(4);
     private final HttpServer server = listening();
-    private Manner manner = Manner.HONEST;
+    private Behaviour behaviour = Behaviour.CORRECT;
 
-    private enum Manner {
-        HONEST,
+    private enum Behaviour {
+        CORRECT,
         /** Executes some requests and responds with an error. */
-        TROUBLED,
+        FLAKY,
         /** Acknowledges commands without storing them. */
-        FORGETFUL,
+        LOSES_WRITES,
         /** Executes retries again. */
-        KEYLESS
+        IGNORES_KEYS
     }
 
     @BeforeEach
@@ -71,14 +71,14 @@ class LoadCommandIT {
 
     @ParameterizedTest
     @CsvSource({
-        "HONEST, 0, false, false, false",
-        "TROUBLED, 0, true, false, false",
-        "FORGETFUL, 6, false, true, false",
-        "KEYLESS, 6, true, false, true"
+        "CORRECT, 0, false, false, false",
+        "FLAKY, 0, true, false, false",
+        "LOSES_WRITES, 6, false, true, false",
+        "IGNORES_KEYS, 6, true, false, true"
     })
     void a_server_is_checked_by_its_stored_data(
-            Manner of, int exit, boolean hasFailed, boolean hasLost, boolean hasDoubled) {
-        manner = of;
+            Behaviour of, int exit, boolean hasFailed, boolean hasLost, boolean hasDoubled) {
+        behaviour = of;
         var out = new StringWriter();
         var url = "http://127.0.0.1:" + server.getAddress().getPort();
 
@@ -148,14 +148,14 @@ class LoadCommandIT {
             var key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
             var isNew = keys.add(key);
             isSpecial = isNew && deposits.incrementAndGet() % EVERY == 0;
-            var isKept = (isNew || manner == Manner.KEYLESS) && !(isSpecial && manner == Manner.FORGETFUL);
+            var isKept = (isNew || behaviour == Behaviour.IGNORES_KEYS) && !(isSpecial && behaviour == Behaviour.LOSES_WRITES);
             if (isKept) balances.merge(account, 1L, Long::sum);
         }
         var body = "{\"balance\": \"%d\"}"
                 .formatted(balances.getOrDefault(account, 0L))
                 .getBytes(StandardCharsets.UTF_8);
-        var isTroubled = isSpecial && (manner == Manner.TROUBLED || manner == Manner.KEYLESS);
-        exchange.sendResponseHeaders(isTroubled ? 504 : 200, body.length);
+        var isFailing = isSpecial && (behaviour == Behaviour.FLAKY || behaviour == Behaviour.IGNORES_KEYS);
+        exchange.sendResponseHeaders(isFailing ? 504 : 200, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();
     }

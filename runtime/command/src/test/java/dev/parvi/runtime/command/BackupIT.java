@@ -135,13 +135,13 @@ class BackupIT {
 
     private int parvi(String... arguments) {
         var answer = new StringWriter();
-        var complaint = new StringWriter();
+        var errors = new StringWriter();
         var code = Parvi.commandLine()
                 .setOut(new PrintWriter(answer, true))
-                .setErr(new PrintWriter(complaint, true))
+                .setErr(new PrintWriter(errors, true))
                 .execute(arguments);
         out = answer.toString();
-        err = complaint.toString();
+        err = errors.toString();
         return code;
     }
 }

@@ -52,10 +52,10 @@ final class ChangedCodeIT {
             requireReplayed(counter);
             assertThat(counter.get("a")).contains("\"count\":\"20\"");
             assertThat(counter.management("GET", "/explain/counter/a").body())
-                    .as("the long replay is paid once")
+                    .as("the long replay happens only once")
                     .contains("\"restoredRevision\":\"10\"");
         }
-        assertThat(history()).as("the code of before").contains("\"count\":\"10\"");
+        assertThat(history()).as("the previous code").contains("\"count\":\"10\"");
     }
 
     private static void requireReplayed(RunningNode counter) {

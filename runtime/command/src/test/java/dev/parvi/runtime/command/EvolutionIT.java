@@ -49,7 +49,7 @@ class EvolutionIT {
 
     private static final String STATE = "{'onHand':4,'last':'GIFT from Bob'}";
 
-    /** So many of the changes come first because they are the usual ones. */
+    /** The number of common changes, which come first in the list. */
     private static final int USUAL = 13;
 
     @TempDir
@@ -335,7 +335,7 @@ class EvolutionIT {
     @Tag("long")
     @ParameterizedTest
     @MethodSource("otherChanges")
-    void so_they_are_after_less_usual_changes(Change change) throws Exception {
+    void less_common_changes_preserve_stored_events_or_the_release_is_refused(Change change) throws Exception {
         readOrRefuse(change);
     }
 
@@ -403,7 +403,7 @@ class EvolutionIT {
     }
 
     @Test
-    void of_two_nodes_that_start_together_one_compares_again() throws Exception {
+    void one_of_two_nodes_that_start_together_compares_again() throws Exception {
         Files.copy(shared.resolve("parvi.db"), folder.resolve("parvi.db"));
         try (var store = open(folder)) {
             var one = check(store, first);
@@ -486,7 +486,7 @@ class EvolutionIT {
     }
 
     @Test
-    void a_node_refuses_to_misread_events_until_told_and_names_types_that_it_does_not_serve() throws Exception {
+    void a_node_refuses_to_misread_events_until_the_change_is_accepted_and_names_types_that_it_does_not_serve() throws Exception {
         var swapped = Release.jar(folder, "confirmed = 3", "confirmed = 4", "released = 4", "released = 3");
         var data = Files.createDirectory(folder.resolve("data"));
         Files.copy(shared.resolve("parvi.db"), data.resolve("parvi.db"));

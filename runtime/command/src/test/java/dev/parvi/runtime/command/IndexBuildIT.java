@@ -134,7 +134,7 @@ class IndexBuildIT {
     }
 
     @Test
-    void entries_are_built_again_after_a_release_that_was_taken_back() {
+    void entries_are_built_again_after_a_release_that_was_rolled_back() {
         StoredIndexes.declare(store, List.of(with));
         build(with, () -> true);
         StoredIndexes.declare(store, List.of(withOtherCode));

@@ -15,10 +15,10 @@ class LauncherTest {
                 new ProcessBuilder(Path.of("..", "..", "parvi").toRealPath().toString(), "version");
         launcher.environment().put("JAVA_HOME", "/gone");
         var process = launcher.redirectErrorStream(true).start();
-        var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(process.waitFor()).isEqualTo(3);
-        assertThat(said.lines())
+        assertThat(output.lines())
                 .singleElement()
                 .asString()
                 .startsWith("parvi: JAVA_HOME is /gone, which has no bin/java");

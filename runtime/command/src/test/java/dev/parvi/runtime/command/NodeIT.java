@@ -125,7 +125,7 @@ class NodeIT {
                 assertThat(lost.statusCode()).as(lost.body()).isEqualTo(400);
                 assertThat(lost.body())
                         .contains("\"field\":\"cursor\"")
-                        .as("where the store lies")
+                        .as("the location of the store")
                         .doesNotContain(folder.toString());
             }
         }
@@ -204,7 +204,7 @@ class NodeIT {
         assertThat(node.management("PUT", "/loggers/ROOT", "off").body()).contains("\"level\":\"off\"");
         var lines = child.out().lines().count();
         node.management("PUT", "/loggers/dev.parvi.sharding", "inherited");
-        assertThat(child.out().lines().count()).as("what a silent node says").isEqualTo(lines);
+        assertThat(child.out().lines().count()).as("the number of log lines while logging is off").isEqualTo(lines);
 
         var wrong = node.management("PUT", "/loggers/dev.parvi", "loud");
         assertThat(wrong.statusCode()).isEqualTo(400);

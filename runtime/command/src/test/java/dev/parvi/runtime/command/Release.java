@@ -54,7 +54,7 @@ final class Release {
         return jars;
     }
 
-    /** One at a time, because a compiler changes the output folder of the libraries' file manager. */
+    /** Runs one compilation at a time, because a compiler changes the output folder of the libraries' file manager. */
     private static synchronized Entity<?, ?> compile(Path folder, String entity)
             throws IOException, ReflectiveOperationException {
         var classes = Files.createDirectory(folder.resolve("classes"));

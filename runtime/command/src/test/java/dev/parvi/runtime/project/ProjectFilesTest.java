@@ -18,7 +18,7 @@ class ProjectFilesTest {
     @TempDir
     private Path project = Path.of("");
 
-    /** What the editor does between two looks at the files. */
+    /** What the editor does between two scans of the files. */
     private final Queue<Step> steps = new ArrayDeque<>();
 
     private interface Step {
@@ -51,7 +51,7 @@ class ProjectFilesTest {
     }
 
     @Test
-    void backups_and_locks_of_editors_are_no_changes() throws Exception {
+    void backups_and_locks_of_editors_are_ignored() throws Exception {
         steps.add(() -> write("src/main/java/Item.java~", "backup"));
         steps.add(() -> write("src/main/java/.Item.java.swp", "vim"));
         steps.add(() -> write("src/main/java/4913", "vim"));
@@ -63,7 +63,7 @@ class ProjectFilesTest {
     }
 
     @Test
-    void a_file_that_returns_unchanged_is_no_change() throws Exception {
+    void a_file_that_is_restored_unchanged_is_ignored() throws Exception {
         var moved = project.resolve("moved");
         steps.add(() -> Files.move(project.resolve(ITEM), moved));
         steps.add(() -> Files.move(moved, project.resolve(ITEM)));
@@ -74,7 +74,7 @@ class ProjectFilesTest {
 
     private List<Path> changes() throws InterruptedException {
         var files = new ProjectFiles(project, this::step);
-        var before = files.look();
+        var before = files.scan();
         return ProjectFiles.difference(before, files.awaitChange(before));
     }
 

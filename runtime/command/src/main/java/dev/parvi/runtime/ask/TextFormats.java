@@ -8,12 +8,12 @@ import java.time.Instant;
 import java.util.Locale;
 
 /** Formats numbers and times as text. */
-final class Words {
+final class TextFormats {
     private static final int MINUTES_FROM = 120;
     private static final int HOURS_FROM = 120 * 60;
     private static final int DAYS_FROM = 48 * 3600;
 
-    private Words() {}
+    private TextFormats() {}
 
     static String seconds(com.google.protobuf.Duration time) {
         return String.format(Locale.ROOT, "%.3f s", Durations.toNanos(time) / 1e9);
@@ -37,7 +37,7 @@ final class Words {
         return String.format(Locale.ROOT, "%tT.%<tL", instant(time).atZone(java.time.ZoneOffset.UTC));
     }
 
-    /** Returns the time since then. */
+    /** Returns the time that has elapsed since the timestamp. */
     static String age(Timestamp time, Instant now) {
         var seconds = Math.max(0, Duration.between(instant(time), now).toSeconds());
         if (seconds < MINUTES_FROM) return seconds + " s";

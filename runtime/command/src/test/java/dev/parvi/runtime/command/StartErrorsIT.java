@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that user errors result in one sentence on standard error and the documented exit code. */
-class StartMistakesIT {
+class StartErrorsIT {
     @TempDir
     Path folder;
 
     @Test
     void a_client_port_in_use_is_reported() throws Exception {
         try (var taken = taken()) {
-            assertMistake(
+            assertUserError(
                     3,
                     "Port " + taken.getLocalPort() + " on 127.0.0.1 is taken",
                     "run",
@@ -37,7 +37,7 @@ class StartMistakesIT {
     @Test
     void a_management_port_in_use_is_reported() throws Exception {
         try (var taken = taken()) {
-            assertMistake(3, "parvi.node.management.port", "run", "--port", "0", "--management-port", port(taken));
+            assertUserError(3, "parvi.node.management.port", "run", "--port", "0", "--management-port", port(taken));
         }
     }
 
@@ -60,8 +60,8 @@ class StartMistakesIT {
     @Test
     void a_host_without_a_local_address_is_reported() throws Exception {
         // No name server is asked for a name with an empty part.
-        assertMistake(3, "parvi.http.host no..host is unknown", "run", "--host", "no..host");
-        assertMistake(
+        assertUserError(3, "parvi.http.host no..host is unknown", "run", "--host", "no..host");
+        assertUserError(
                 3,
                 "parvi.node.management.host 192.0.2.1 is not an address of this machine",
                 "run",
@@ -76,7 +76,7 @@ class StartMistakesIT {
     @Test
     void the_cluster_command_checks_its_ports_before_the_start() throws Exception {
         try (var taken = taken()) {
-            assertMistake(
+            assertUserError(
                     3,
                     "Port " + taken.getLocalPort(),
                     "cluster",
@@ -91,18 +91,18 @@ class StartMistakesIT {
 
     @Test
     void a_mistyped_key_is_reported_with_a_suggestion() throws Exception {
-        assertMistake(2, "did you mean parvi.http.port?", "run", "--set", "parvi.http.prot=1");
+        assertUserError(2, "did you mean parvi.http.port?", "run", "--set", "parvi.http.prot=1");
     }
 
     @Test
     void an_invalid_value_is_reported_with_its_key() throws Exception {
-        assertMistake(2, "parvi.node.log", "run", "--log", "loud");
-        assertMistake(2, "parvi.http.depth-max", "run", "--set", "parvi.http.depth-max=1000");
+        assertUserError(2, "parvi.node.log", "run", "--log", "loud");
+        assertUserError(2, "parvi.http.depth-max", "run", "--set", "parvi.http.depth-max=1000");
     }
 
     @Test
     void a_dangerous_setting_is_rejected_with_the_reason() throws Exception {
-        assertMistake(
+        assertUserError(
                 2,
                 "pekko.cluster.min-nr-of-members must stay 1: ",
                 "run",
@@ -113,7 +113,7 @@ class StartMistakesIT {
     @Test
     void an_invalid_data_folder_is_reported() throws Exception {
         var file = Files.writeString(folder.resolve("file"), "");
-        assertMistake(
+        assertUserError(
                 3,
                 "The data folder",
                 "run",
@@ -165,7 +165,7 @@ class StartMistakesIT {
 
     @Test
     void a_missing_folder_of_entities_is_reported() throws Exception {
-        assertMistake(
+        assertUserError(
                 2,
                 "The folder of entities",
                 "run",
@@ -189,20 +189,20 @@ class StartMistakesIT {
                 "oracle:x");
     }
 
-    /** For mistakes that are found before the start, in this process. */
-    private void assertMistake(int code, String words, String... arguments) {
+    /** Runs the command in this process, for errors that are detected before a node starts. */
+    private void assertUserError(int code, String expected, String... arguments) {
         var err = new StringWriter();
         var command = Parvi.commandLine().setErr(new PrintWriter(err, true));
         assertThat(command.execute(withData(arguments))).as(err.toString()).isEqualTo(code);
-        assertSentence(err.toString(), words);
+        assertSentence(err.toString(), expected);
     }
 
-    private void assertFailure(int code, String words, String... arguments) throws InterruptedException {
+    private void assertFailure(int code, String expected, String... arguments) throws InterruptedException {
         try (var child = ParviProcess.start(folder, withData(arguments))) {
             assertThat(child.awaitExit(RunningNode.START_MAX))
                     .as(child.out() + child.err())
                     .isEqualTo(code);
-            assertSentence(child.err(), words);
+            assertSentence(child.err(), expected);
         }
     }
 
@@ -213,8 +213,8 @@ class StartMistakesIT {
         return all.toArray(String[]::new);
     }
 
-    private static void assertSentence(String err, String words) {
-        assertThat(err.lines()).singleElement().asString().startsWith("parvi: ").contains(words);
+    private static void assertSentence(String err, String expected) {
+        assertThat(err.lines()).singleElement().asString().startsWith("parvi: ").contains(expected);
     }
 
     private static ServerSocket taken() throws IOException {

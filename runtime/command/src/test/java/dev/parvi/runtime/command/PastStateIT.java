@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the state of an entity at an earlier time, with the command and the management port of a real node. */
-final class TimeMachineIT {
+final class PastStateIT {
     private static final int EVENTS = 7;
     private static final int OK = 0;
     private static final int USAGE = 2;
@@ -53,7 +53,7 @@ final class TimeMachineIT {
     }
 
     @Test
-    void the_state_at_a_revision() {
+    void the_state_at_a_revision_is_printed() {
         assertThat(parvi(OK, "--at", "4"))
                 .matches("(?s)counter/a at revision 4, since 20[^ ]+Z by Add\n"
                         + "\\{\"count\":\"10\",\"amounts\":\\[\"1\",\"2\",\"3\",\"4\"]}\n");
@@ -63,14 +63,14 @@ final class TimeMachineIT {
     }
 
     @Test
-    void the_state_at_a_time() {
+    void the_state_at_a_time_is_printed() {
         assertThat(parvi(OK, "--at", between.toString())).startsWith("counter/a at revision 4, since ");
         assertThat(parvi(OK, "--at", "2001-01-01T00:00:00Z")).startsWith("counter/a at revision 0\n");
         assertThat(parvi(OK, "--at", "2999-01-01T00:00:00Z")).startsWith("counter/a at revision 7, since ");
     }
 
     @Test
-    void the_differences_between_two_revisions() {
+    void the_differences_between_two_revisions_are_printed() {
         assertThat(parvi(OK, "--at", "4", "--since", "2").lines().skip(1))
                 .containsExactly(
                         "Changed since revision 2:",

@@ -30,12 +30,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that select a node's management port, and the client for it. */
-final class AskedNode {
+final class ManagementClient {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
     private static final Duration LIFE_SIGN_MAX = Duration.ofSeconds(2);
     private static final int OK = 200;
     /** Problem codes for mistakes of the user. All others are errors of the node. */
-    private static final Set<String> MISTAKES =
+    private static final Set<String> USER_ERRORS =
             Set.of("invalid-entity", "unknown-entity-type", "unknown-consumer", "not-held", "invalid-position");
 
     @Option(
@@ -61,15 +61,15 @@ final class AskedNode {
         var settings = NodeSettings.from(config());
         var folder = settings.data();
         // Looking for nodes must not create the folder.
-        var living = Files.isDirectory(folder.resolve("members"))
+        var liveNodes = Files.isDirectory(folder.resolve("members"))
                 ? MemberDirectory.in(folder).live()
                 : List.<MemberDirectory.Member>of();
-        if (living.isEmpty())
+        if (liveNodes.isEmpty())
             throw StartFailure.of(
                     StartFailure.Exit.MACHINE,
                     "No node of this machine runs on the data folder " + folder
                             + ": specify the folder with --data, or a node with --node http://HOST:9080.");
-        var urls = living.stream()
+        var urls = liveNodes.stream()
                 .map(member -> settings.managementTls().scheme() + "://" + member.contactPoint())
                 .toList();
         // A frozen node is also in the list, so the first one that responds is used.
@@ -85,7 +85,7 @@ final class AskedNode {
         try {
             send(HttpRequest.newBuilder(URI.create(url + "/alive")).timeout(LIFE_SIGN_MAX));
             return true;
-        } catch (IOException silent) {
+        } catch (IOException unavailable) {
             return false;
         }
     }
@@ -116,9 +116,9 @@ final class AskedNode {
             var request =
                     method.apply(HttpRequest.newBuilder(URI.create(asked))).timeout(ANSWER_MAX);
             var answer = send(request);
-            if (answer.statusCode() != OK) throw objection(asked, answer.statusCode(), answer.body());
+            if (answer.statusCode() != OK) throw failureOf(asked, answer.statusCode(), answer.body());
             return answer.body().strip();
-        } catch (IOException silent) {
+        } catch (IOException unavailable) {
             throw StartFailure.of(
                     StartFailure.Exit.MACHINE,
                     "No node answers at " + url + ": specify the address of a management port.");
@@ -149,7 +149,7 @@ final class AskedNode {
         }
     }
 
-    private static StartFailure objection(String asked, int status, String body) {
+    private static StartFailure failureOf(String asked, int status, String body) {
         var problem = Struct.newBuilder();
         try {
             JsonFormat.parser().merge(body, problem);
@@ -159,7 +159,7 @@ final class AskedNode {
         var fields = problem.getFieldsMap();
         var code = fields.getOrDefault("code", Value.getDefaultInstance()).getStringValue();
         var detail = fields.getOrDefault("detail", Value.getDefaultInstance()).getStringValue();
-        if (MISTAKES.contains(code)) return StartFailure.usage(detail);
+        if (USER_ERRORS.contains(code)) return StartFailure.usage(detail);
         if (status == 401) return StartFailure.usage(SignInOptions.TOKEN_MISSING);
         return StartFailure.of(
                 StartFailure.Exit.MACHINE,

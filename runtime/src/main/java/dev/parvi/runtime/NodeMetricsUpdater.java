@@ -14,7 +14,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.slf4j.LoggerFactory;
 
 /** Periodically updates the metrics that are not counted as they happen. This includes a test request to an entity. */
-final class NodeLook {
+final class NodeMetricsUpdater {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
     private static final List<MemberStatus> SHOWN_STATUSES = List.of(
             MemberStatus.joining(),
@@ -29,41 +29,41 @@ final class NodeLook {
     private final Readiness readiness;
     private final ShardedEntities entities;
     private final EventStore store;
-    private final HttpEdge edge;
+    private final HttpEdge httpServer;
 
-    private NodeLook(Cluster cluster, Readiness readiness, ShardedEntities entities, EventStore store, HttpEdge edge) {
+    private NodeMetricsUpdater(Cluster cluster, Readiness readiness, ShardedEntities entities, EventStore store, HttpEdge httpServer) {
         this.cluster = cluster;
         this.readiness = readiness;
         this.entities = entities;
         this.store = store;
-        this.edge = edge;
+        this.httpServer = httpServer;
     }
 
     /** Starts the updates, which continue until the result is closed. */
     static PeriodicTask start(
-            Cluster cluster, Readiness readiness, ShardedEntities entities, EventStore store, HttpEdge edge) {
-        var look = new NodeLook(cluster, readiness, entities, store, edge);
-        return PeriodicTask.every(INTERVAL, "parvi-metrics-look", look::look, LoggerFactory.getLogger(NodeLook.class));
+            Cluster cluster, Readiness readiness, ShardedEntities entities, EventStore store, HttpEdge httpServer) {
+        var updater = new NodeMetricsUpdater(cluster, readiness, entities, store, httpServer);
+        return PeriodicTask.every(INTERVAL, "parvi-metrics-updater", updater::update, LoggerFactory.getLogger(NodeMetricsUpdater.class));
     }
 
-    private void look() {
+    private void update() {
         var state = cluster.state();
         var byStatus = new TreeMap<String, Long>();
-        for (var status : SHOWN_STATUSES) byStatus.put(word(status), 0L);
-        state.getMembers().forEach(member -> byStatus.merge(word(member.status()), 1L, Long::sum));
+        for (var status : SHOWN_STATUSES) byStatus.put(nameOf(status), 0L);
+        state.getMembers().forEach(member -> byStatus.merge(nameOf(member.status()), 1L, Long::sum));
         var stats = store.stats();
         shown.show(new NodeMetrics.Figures(
-                readiness.look().isReady(),
+                readiness.check().isReady(),
                 byStatus,
                 state.getUnreachable().size(),
                 entities.counts().quarantined(),
                 stats.commits(),
                 stats.queued(),
                 stats.stalled(),
-                edge.figures()));
+                httpServer.figures()));
     }
 
-    private static String word(MemberStatus status) {
+    private static String nameOf(MemberStatus status) {
         return status.toString().toLowerCase(Locale.ROOT);
     }
 }
