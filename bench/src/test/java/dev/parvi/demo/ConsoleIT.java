@@ -311,14 +311,14 @@ final class ConsoleIT {
     void unreachable_members_keep_their_shards_and_restarted_ones_their_number() {
         var told = page.evaluate("""
                 async () => {
-                  const { lookAt, changes } = await import("/console/cluster.js");
+                  const { overviewOf, changes } = await import("/console/cluster.js");
                   const member = (address) => ({ address, state: "Up", reachable: true });
                   const answer = (name, address, owned) => ({
                     top: { node: { name, address, management: "http://m" }, liveEntities: "1", commandsPerSecond: 1 },
                     shards: { node: { name, address }, types: [{ entityType: "account", entities: owned, unknown: false }] },
                   });
                   const seats = new Map();
-                  const look = (addresses, answers, before) => lookAt({
+                  const look = (addresses, answers, before) => overviewOf({
                     status: { node: "n-1", address: "a", types: ["account"], members: addresses.map(member) },
                     top: { nodes: answers.map((each) => each.top), entities: [], types: [] },
                     shards: { shards: 3, nodes: answers.map((each) => each.shards) },

@@ -198,7 +198,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         var events = (List<E>) persist.events();
         var next = state();
         for (var event : events) {
-            var refused = version.refuseMade(command, "event", event);
+            var refused = version.refuseOutput(command, "event", event);
             if (refused != null) return new Decision.Answer(refused);
             next = entity.apply(next, event);
         }
@@ -334,7 +334,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
          * command.
          */
         @Nullable
-        Rejection refuseMade(EntityCommand command, String kind, Message message) {
+        Rejection refuseOutput(EntityCommand command, String kind, Message message) {
             var check = entity.type().jsonCheck();
             var fault = check.find(message);
             if (fault == null || check.find(state) != null) return null;
@@ -364,7 +364,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         /** Returns the reason to reject the reply, or null. */
         @Nullable
         Rejection refuseReply(EntityCommand command, Message reply) {
-            var refused = refuseMade(command, "reply", reply);
+            var refused = refuseOutput(command, "reply", reply);
             var bytes = reply.getSerializedSize();
             if (refused != null || bytes <= replyBytesMax) return refused;
             return Rejection.of(
@@ -459,9 +459,9 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
         /** Returns the message without that of an exception in the entity's code, which may contain private data. */
         public String reason() {
-            var said = getCause() == null ? null : getCause().getMessage();
+            var causeMessage = getCause() == null ? null : getCause().getMessage();
             var message = String.valueOf(getMessage());
-            return said == null ? message : message.replace(": " + said, "");
+            return causeMessage == null ? message : message.replace(": " + causeMessage, "");
         }
     }
 }

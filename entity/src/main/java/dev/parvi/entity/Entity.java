@@ -17,8 +17,7 @@ import java.util.List;
 public abstract class Entity<S extends Message, E extends Message> {
     static {
         // protobuf-java fails if JavaFeaturesProto is initialized first, which happens if the .proto file of an entity
-        // imports
-        // java_features.proto.
+        // imports java_features.proto.
         DescriptorProtos.getDescriptor();
     }
 

@@ -13,7 +13,7 @@ public final class NotServing extends RuntimeException implements CommandOutcome
         super(reason, cause, false, false);
     }
 
-    /** Returns the reason as text for people. */
+    /** Returns the human-readable reason. */
     public String reason() {
         return String.valueOf(getMessage());
     }

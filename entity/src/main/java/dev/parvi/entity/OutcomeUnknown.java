@@ -16,7 +16,7 @@ public final class OutcomeUnknown extends RuntimeException implements CommandOut
         super(reason, cause, false, false);
     }
 
-    /** Returns the reason as text for people. */
+    /** Returns the human-readable reason. */
     public String reason() {
         return String.valueOf(getMessage());
     }

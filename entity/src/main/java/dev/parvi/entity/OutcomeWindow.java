@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The outcomes that one entity keeps in memory, limited by count and age. The collections are created at first use, because most entities are idle. */
 final class OutcomeWindow {
-    /** Three nodes together let about as many commands wait for one entity. */
+    /** About the number of commands that three nodes together can have waiting for one entity. */
     private static final int RETRIED_MAX = 16_384;
 
     private static final int BYTES_MAX = 16 << 20;
@@ -30,7 +30,7 @@ final class OutcomeWindow {
         this.limits = limits;
     }
 
-    /** Returns the outcome for this key, in either {@linkplain KeySpelling spelling}, but rather in the same one. */
+    /** Returns the outcome for this key in either {@linkplain KeySpelling spelling}, preferring the same spelling. */
     @Nullable
     OutcomeRecord find(String key) {
         if (kept == null) return null;
@@ -111,11 +111,11 @@ final class OutcomeWindow {
      * The age limit applies only to outcomes above half of the maximum count. So a clock that jumps forward does not remove the latest
      * outcomes, and retries still find them.
      */
-    private void forget(PackedOutcomes outcomes, long bornBeforeMillis) {
+    private void forget(PackedOutcomes outcomes, long createdBeforeMillis) {
         while (outcomes.count() > limits.outcomesMax()
                 || outcomes.sizeBytes() > BYTES_MAX
                 || (outcomes.count() > limits.outcomesMax() / 2
-                        && outcomes.first().timeMillis() < bornBeforeMillis)) {
+                        && outcomes.first().timeMillis() < createdBeforeMillis)) {
             var oldest = outcomes.first();
             outcomes.removeFirst();
             if (!hasForgotten) forgotten = new KeyFilter();

@@ -30,7 +30,7 @@ public final class ExternalMessages {
         this.limits = settings.limits();
         this.codecs = Codecs.of(types, limits.depthMax(), PublicView::shows);
         this.requests =
-                new RequestMessages(codecs, Rules.of(HttpEdge.requestsOf(types), limits.ruleElementsMax()), limits);
+                new RequestMessages(codecs, Rules.of(HttpApiServer.requestsOf(types), limits.ruleElementsMax()), limits);
         for (var type : types) {
             MessageShape.of(type.event().getDescriptorForType(), shapes);
             for (var method : type.methods()) MessageShape.of(method.request().getDescriptorForType(), shapes);

@@ -165,7 +165,7 @@ class AccessIT {
     @Test
     void a_mistake_in_a_rule_is_reported_with_its_file_and_rpc() {
         var settings = HttpSettings.from(ConfigFactory.load());
-        assertThatThrownBy(() -> HttpEdge.openApi(List.of(type("Misruled")), settings))
+        assertThatThrownBy(() -> HttpApiServer.openApi(List.of(type("Misruled")), settings))
                 .hasMessageContainingAll("parvi.http.test.Misruled.Get in parvi/http/test/wallet.proto", "principal");
     }
 }

@@ -153,7 +153,7 @@ class CachingIT {
 
     private static void requireRefused(EntityType<?, ?> type, String message) {
         var settings = HttpSettings.from(ConfigFactory.load());
-        assertThatThrownBy(() -> HttpEdge.openApi(List.of(type), settings))
+        assertThatThrownBy(() -> HttpApiServer.openApi(List.of(type), settings))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(message);
     }

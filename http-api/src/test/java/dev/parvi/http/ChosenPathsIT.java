@@ -342,7 +342,7 @@ class ChosenPathsIT {
                 .toList();
         var settings = HttpSettings.from(ConfigFactory.load());
 
-        assertThatThrownBy(() -> HttpEdge.openApi(types, settings))
+        assertThatThrownBy(() -> HttpApiServer.openApi(types, settings))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(message);
     }

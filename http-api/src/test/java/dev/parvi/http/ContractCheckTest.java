@@ -17,7 +17,7 @@ class ContractCheckTest {
                     + "\"detail\":\"d\",\"retryable\":true}";
 
     private final ContractCheck check = new ContractCheck(
-            HttpEdge.openApi(List.of(WalletEntity.TYPE), HttpSettings.from(ConfigFactory.defaultReference())));
+            HttpApiServer.openApi(List.of(WalletEntity.TYPE), HttpSettings.from(ConfigFactory.defaultReference())));
 
     @Test
     void an_answer_as_described_passes() {

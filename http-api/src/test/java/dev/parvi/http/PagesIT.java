@@ -110,7 +110,7 @@ class PagesIT {
                 WalletEntity.TYPE.methods());
         var settings = HttpSettings.from(ConfigFactory.load());
 
-        assertThatThrownBy(() -> HttpEdge.openApi(List.of(type), settings))
+        assertThatThrownBy(() -> HttpApiServer.openApi(List.of(type), settings))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("entity type " + name + " uses a reserved path; rename it");
     }

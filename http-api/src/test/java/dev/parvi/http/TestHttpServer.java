@@ -27,7 +27,7 @@ final class TestHttpServer implements AutoCloseable {
     static final String QUICK = "parvi.http { attempt-timeout = 150ms, backoff-min = 10ms, backoff-max = 50ms }";
 
     final MemoryClient entities = new MemoryClient();
-    final HttpEdge api;
+    final HttpApiServer api;
     final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(10))
@@ -52,9 +52,9 @@ final class TestHttpServer implements AutoCloseable {
                 .withFallback(ConfigFactory.load());
         system = ActorSystem.create("edge-test", config);
         var settings = HttpSettings.from(config).withPort(0);
-        contract = new ContractCheck(HttpEdge.openApi(types, settings));
+        contract = new ContractCheck(HttpApiServer.openApi(types, settings));
         signIn = SignIn.start(settings.security());
-        api = HttpEdge.start(system, types, entities, new WalletHistory(entities), settings, signIn)
+        api = HttpApiServer.start(system, types, entities, new WalletHistory(entities), settings, signIn)
                 .join();
     }
 

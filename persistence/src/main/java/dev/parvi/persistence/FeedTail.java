@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Knows the last event of each entity type in the newest part of the feed, so that readers of other types need not examine each event of this
- * part again. All readers of a process share it. Thread-safe.
+ * Caches the last event of each entity type in the newest part of the feed, so that readers of other types need not
+ * examine each event of this part again. All readers of a process share it. Thread-safe.
  */
 public final class FeedTail {
     /** The maximum number of events that are examined at once. */
@@ -18,7 +18,7 @@ public final class FeedTail {
     private long end;
     private long last;
 
-    /** Forgets everything. Call this when the store may have lost events. */
+    /** Clears the cache. Call this when the store may have lost events. */
     public synchronized void clear() {
         begin = Long.MAX_VALUE;
         end = 0;

@@ -1,6 +1,6 @@
 package dev.parvi.runtime;
 
-import dev.parvi.http.HttpEdge;
+import dev.parvi.http.HttpApiServer;
 import dev.parvi.sharding.ShardedEntities;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -26,11 +26,11 @@ final class GracefulShutdown {
     private final NodeSettings settings;
     private final Readiness readiness;
     private final ShardedEntities entities;
-    private final HttpEdge httpServer;
+    private final HttpApiServer httpServer;
     private volatile boolean hasBegun;
 
     GracefulShutdown(
-            ActorSystem system, NodeSettings settings, Readiness readiness, ShardedEntities entities, HttpEdge httpServer) {
+            ActorSystem system, NodeSettings settings, Readiness readiness, ShardedEntities entities, HttpApiServer httpServer) {
         this.system = system;
         this.settings = settings;
         this.readiness = readiness;

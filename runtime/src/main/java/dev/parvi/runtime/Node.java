@@ -2,7 +2,7 @@ package dev.parvi.runtime;
 
 import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
-import dev.parvi.http.HttpEdge;
+import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.HttpSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -48,7 +48,7 @@ public final class Node {
      * @throws StartFailure for problems that the user can fix
      */
     public static String openApi(Config config, List<Entity<?, ?>> entities) {
-        return HttpEdge.openApi(NodeStarter.types(entities), NodeSettings.reading(() -> HttpSettings.from(config)));
+        return HttpApiServer.openApi(NodeStarter.types(entities), NodeSettings.reading(() -> HttpSettings.from(config)));
     }
 
     /** Waits until entities respond. Throws {@link StartFailure} if this takes longer than {@code give-up-after}. */
@@ -72,7 +72,7 @@ public final class Node {
     }
 
     /** Waits until the node has ended. Returns the reason, or an empty result if the node was asked to stop. */
-    public Optional<StartFailure> awaitOver() {
+    public Optional<StartFailure> awaitTermination() {
         var reason = termination.join();
         components.management().close();
         return reason;

@@ -1,6 +1,6 @@
 package dev.parvi.runtime;
 
-import dev.parvi.http.HttpEdge;
+import dev.parvi.http.HttpApiServer;
 import dev.parvi.metrics.MetricsPage;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.runtime.management.ManagementServer;
@@ -23,7 +23,7 @@ record NodeComponents(
         MetricsPage metrics,
         EventStore store,
         ShardedEntities entities,
-        HttpEdge httpServer,
+        HttpApiServer httpServer,
         List<String> shownTypes,
         Map<String, String> unservedTypes) {
     /** Returns the management address that other nodes find in settings, a folder or DNS. */

@@ -1,6 +1,6 @@
 package dev.parvi.runtime;
 
-import dev.parvi.http.HttpEdge;
+import dev.parvi.http.HttpApiServer;
 import dev.parvi.metrics.NodeMetrics;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.runtime.watch.PeriodicTask;
@@ -29,9 +29,9 @@ final class NodeMetricsUpdater {
     private final Readiness readiness;
     private final ShardedEntities entities;
     private final EventStore store;
-    private final HttpEdge httpServer;
+    private final HttpApiServer httpServer;
 
-    private NodeMetricsUpdater(Cluster cluster, Readiness readiness, ShardedEntities entities, EventStore store, HttpEdge httpServer) {
+    private NodeMetricsUpdater(Cluster cluster, Readiness readiness, ShardedEntities entities, EventStore store, HttpApiServer httpServer) {
         this.cluster = cluster;
         this.readiness = readiness;
         this.entities = entities;
@@ -41,7 +41,7 @@ final class NodeMetricsUpdater {
 
     /** Starts the updates, which continue until the result is closed. */
     static PeriodicTask start(
-            Cluster cluster, Readiness readiness, ShardedEntities entities, EventStore store, HttpEdge httpServer) {
+            Cluster cluster, Readiness readiness, ShardedEntities entities, EventStore store, HttpApiServer httpServer) {
         var updater = new NodeMetricsUpdater(cluster, readiness, entities, store, httpServer);
         return PeriodicTask.every(INTERVAL, "parvi-metrics-updater", updater::update, LoggerFactory.getLogger(NodeMetricsUpdater.class));
     }

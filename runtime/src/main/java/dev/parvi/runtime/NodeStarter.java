@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.http.HttpEdge;
+import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.http.tls.TlsFolder;
 import dev.parvi.metrics.MetricsPage;
@@ -59,7 +59,7 @@ final class NodeStarter {
     private final Cluster cluster;
     private final EventStore store;
     private final ShardedEntities entities;
-    private final HttpEdge httpServer;
+    private final HttpApiServer httpServer;
     private final CompletableFuture<Void> up = new CompletableFuture<>();
     private final Readiness readiness;
     private final GracefulShutdown shutdown;
@@ -111,7 +111,7 @@ final class NodeStarter {
             var journal = EventStoreExtension.of(system.get());
             journal.checkSnapshots(served);
             var sharded = ShardedEntities.start(system.get(), served, all.sharding(), journal.outcomes());
-            var httpServer = HttpEdge.start(system.get(), shown, sharded, new NodeHistory(journal, sharded), http, signIn)
+            var httpServer = HttpApiServer.start(system.get(), shown, sharded, new NodeHistory(journal, sharded), http, signIn)
                     .join();
             var components = new NodeComponents(
                     settings, system.get(), management, metrics.join(), store, sharded, httpServer, names(shown), unserved);

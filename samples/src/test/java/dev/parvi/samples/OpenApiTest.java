@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.http.HttpEdge;
+import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.samples.bank.AccountEntity;
 import dev.parvi.samples.bookings.RoomEntity;
@@ -102,7 +102,7 @@ class OpenApiTest {
         var settings = HttpSettings.from(ConfigFactory.load());
         var types = List.of(AccountEntity.TYPE, DriverEntity.TYPE, PlaybackEntity.TYPE, RoomEntity.TYPE);
         try {
-            return new ObjectMapper().readTree(HttpEdge.openApi(List.copyOf(types), settings));
+            return new ObjectMapper().readTree(HttpApiServer.openApi(List.copyOf(types), settings));
         } catch (JsonProcessingException malformed) {
             throw new AssertionError(malformed);
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Confirmations {
     private static final long NOT_READ = Long.MAX_VALUE;
 
-    /** With the revision that the store had after the command was decided. */
+    /** Each entry has the revision that the store had after the command was decided. */
     private @Nullable Map<PendingCommand, Long> waiting;
 
     void add(PendingCommand decided) {

@@ -28,7 +28,7 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
 
     /** The command was executed, and its reply is in the store. Only older releases have stored replies of this length. */
     static final OutcomeUnknown REPLY_TOO_LONG =
-            new OutcomeUnknown("the command was carried out, but its reply is too long to be sent between nodes");
+            new OutcomeUnknown("the command was executed, but its reply is too long to be sent between nodes");
 
     /** The start of Pekko's reason for dropping a message that is longer than {@code maximum-frame-size}. */
     private static final String OVERSIZED = "Discarding oversized payload";

@@ -122,7 +122,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     /**
-     * Converts errors to exceptions. Pekko treats most errors as fatal for the JVM. Here they mean that one entity needs too much memory or
+     * Converts errors to exceptions. Pekko treats most errors as fatal for the JVM. LocalEntities they mean that one entity needs too much memory or
      * stack, or that a class of its author is missing. Only this entity fails, and its next command recovers it.
      */
     @Override
@@ -223,7 +223,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
             log.error("{} was asked for {}/{}: routing is broken", persistenceId, command.type(), command.id());
             send(pending, new NotServing("the command reached another entity"));
         } else if (quarantined != null) {
-            send(pending, Quarantine.TOLD);
+            send(pending, Quarantine.REJECTION);
         } else if (isStopping) {
             send(pending, DeadLetterResponder.MOVES);
         } else if (lookUps.has(command.idempotencyKey()) || pipeline.mayHaveForgotten(command)) {
@@ -427,7 +427,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void onUnremoved(Throwable cause) {
-        log.warn("{} is deleted, but not everything before is removed: {}", persistenceId, cause.toString());
+        log.warn("{} is deleted, but its history is not completely removed: {}", persistenceId, cause.toString());
         removal.onFailed(this::sendNotPurged);
         HistoryPurge.Retry.after(node.settings().quarantineRetry(), getContext());
     }
@@ -437,7 +437,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void sendNotPurged(PendingCommand pending) {
-        send(pending, new OutcomeUnknown("the entity is deleted, but something of it may be left"));
+        send(pending, new OutcomeUnknown("the entity is deleted, but some of its data may remain"));
     }
 
     // Failure and shutdown

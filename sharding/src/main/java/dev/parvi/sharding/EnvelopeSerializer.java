@@ -82,7 +82,7 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
             var prototype = plain.get(manifest);
             if (prototype != null) return prototype.getParserForType().parseFrom(bytes);
         } catch (InvalidProtocolBufferException unreadable) {
-            throw new NotSerializableException("a " + manifest + " that is not one: " + unreadable.getMessage());
+            throw new NotSerializableException("a " + manifest + " that cannot be parsed: " + unreadable.getMessage());
         }
         throw new NotSerializableException("no message of Parvi is a " + manifest);
     }

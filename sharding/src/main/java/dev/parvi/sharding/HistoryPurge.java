@@ -17,7 +17,7 @@ final class HistoryPurge {
 
     private final List<PendingCommand> waiting = new ArrayList<>(0);
     private Step step = Step.NOT_BEGUN;
-    private int snapshotsUnderWay;
+    private int snapshotsInFlight;
 
     boolean isDone() {
         return step == Step.DONE;
@@ -35,16 +35,16 @@ final class HistoryPurge {
     }
 
     void onSnapshotBegun() {
-        snapshotsUnderWay++;
+        snapshotsInFlight++;
     }
 
     void onSnapshotEnded() {
-        snapshotsUnderWay--;
+        snapshotsInFlight--;
     }
 
     /** Returns true if the caller must delete the snapshots now. */
     boolean reachesSnapshots() {
-        if (step != Step.SNAPSHOTS_AWAITED || snapshotsUnderWay > 0) return false;
+        if (step != Step.SNAPSHOTS_AWAITED || snapshotsInFlight > 0) return false;
         step = Step.SNAPSHOTS;
         return true;
     }

@@ -5,9 +5,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Tells whether other nodes may have removed this one and taken over its entities without its knowledge. This is possible after the process
- * was paused, and while it cannot reach every member of the cluster. The store refuses the events of such a node, but replies without events
- * would come from an outdated state.
+ * Determines whether other nodes may have removed this one and taken over its entities without its knowledge. This is
+ * possible after the process was paused, and while it cannot reach every member of the cluster. The store refuses the
+ * events of such a node, but replies without events would come from an outdated state.
  */
 final class OwnershipDoubt {
     /** Shorter than any node waits before it removes another. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Quarantine {
     /** The outcome that callers receive. It does not contain the reason, which may name files and servers and is only for the log. */
-    static final Rejection TOLD = Rejection.of(
+    static final Rejection REJECTION = Rejection.of(
             Rejection.Code.QUARANTINED, "the entity cannot be rebuilt from its events; the log of its node says why");
 
     /** The maximum number of entries. The reasons of further entities are not kept, and each of their commands replays the events again. */

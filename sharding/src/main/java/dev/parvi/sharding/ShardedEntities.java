@@ -237,7 +237,7 @@ public final class ShardedEntities implements EntityClient {
     public void beginLeaving() {
         // Gives awaitLeft a current count to start with.
         countShards();
-        LeavingNodes.of(system).sayLeaving();
+        LeavingNodes.of(system).announceLeaving();
     }
 
     /** Completes with the number of shards left on this node, when there are none or when no more of them move. */
@@ -255,7 +255,7 @@ public final class ShardedEntities implements EntityClient {
      * @param self the name of this node
      */
     public Explainer explainer(NodeName self) {
-        return Explainer.start(system, new Here(), self);
+        return Explainer.start(system, new LocalEntities(), self);
     }
 
     /** Returns the entity counters of this node. */
@@ -283,7 +283,7 @@ public final class ShardedEntities implements EntityClient {
     }
 
     /** Provides the diagnostic data of this node. */
-    private final class Here implements Explainer.Here {
+    private final class LocalEntities implements Explainer.LocalEntities {
         private final EntityMessages places = new EntityMessages(settings.shards());
 
         @Override

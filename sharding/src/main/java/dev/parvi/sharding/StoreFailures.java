@@ -33,8 +33,8 @@ final class StoreFailures {
      */
     static CommandOutcome toOutcome(Throwable cause) {
         if (cause instanceof Rejection) return new NotServing("an earlier command could not be stored", cause);
-        if (cause instanceof NotServing) return new NotServing("the store did not take its events", cause);
+        if (cause instanceof NotServing) return new NotServing("the store did not accept its events", cause);
         if (cause instanceof CircuitBreakerOpenException) return new NotServing("the store is failing", cause);
-        return new OutcomeUnknown("the store did not say whether the command is stored", cause);
+        return new OutcomeUnknown("the store did not confirm whether the command is stored", cause);
     }
 }

@@ -206,7 +206,7 @@ class EntityActorTest {
 
         journal.fail(new NotServing("canary.db has another owner"));
         for (var n = 0; n < 3; n++)
-            assertThat(((NotServing) outcome()).reason()).isEqualTo("the store did not take its events");
+            assertThat(((NotServing) outcome()).reason()).isEqualTo("the store did not accept its events");
         caller.expectTerminated(entity);
         assertThat(node.counts().unstored()).isEqualTo(1);
     }

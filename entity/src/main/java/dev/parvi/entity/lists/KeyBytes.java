@@ -70,7 +70,7 @@ final class KeyBytes {
         return key.toBytes();
     }
 
-    /** Returns the start that all keys have whose text starts with this one. */
+    /** Returns the key prefix of all texts that start with this one. */
     static ByteString startOf(String prefix) {
         var key = new KeyBytes();
         key.bytes.write(PRESENT);

@@ -6,7 +6,7 @@
  * keeps its seat as long as the page is open, even if it restarts. before: the previous state, which provides the shards of members that
  * did not respond.
  */
-export function lookAt({ status, top, shards }, seats, before) {
+export function overviewOf({ status, top, shards }, seats, before) {
   const nodes = new Map(
     status.members.map((member, place) => [
       member.address,

@@ -1,7 +1,7 @@
 /** Queries the cluster once a second while the console is open, and keeps the last minutes. */
 import { useEffect, useState } from "preact/hooks";
 import { SHOWN_MILLIS } from "./charts.js";
-import { changes, lookAt } from "./cluster.js";
+import { changes, overviewOf } from "./cluster.js";
 import { ask } from "./node.js";
 
 const POLL_INTERVAL = 1_000;
@@ -20,7 +20,7 @@ export function useCluster() {
     async function poll() {
       try {
         const [status, top, shards] = await Promise.all(["/status", "/top", "/shards"].map((path) => ask(path, controller.signal)));
-        const now = lookAt({ status, top, shards }, seats, last);
+        const now = overviewOf({ status, top, shards }, seats, last);
         const happened = last ? changes(last, now).map((change) => ({ ...change, time: now.time })) : [];
         last = now;
         setWatched((before) => ({

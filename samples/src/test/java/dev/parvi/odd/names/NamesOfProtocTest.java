@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.client.ParviClient;
-import dev.parvi.http.HttpEdge;
+import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.odd.names.later.Edition2024Proto.Nested;
 import dev.parvi.odd.names.later.Sku;
@@ -46,7 +46,7 @@ final class NamesOfProtocTest {
 
     @Test
     void their_openapi_document_and_clients_are_complete() {
-        var document = HttpEdge.openApi(
+        var document = HttpApiServer.openApi(
                 List.of(FieldEntity.TYPE, ParcelEntity.TYPE, ModernEntity.TYPE),
                 HttpSettings.from(ConfigFactory.load()));
 

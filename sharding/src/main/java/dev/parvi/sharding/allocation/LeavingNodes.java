@@ -49,7 +49,7 @@ public final class LeavingNodes implements Extension {
     }
 
     /** Starts to announce that this node will leave. */
-    public void sayLeaving() {
+    public void announceLeaving() {
         actor.tell(new Announce(), ActorRef.noSender());
     }
 

@@ -44,16 +44,16 @@ final class Diagnosis {
     /** Returns the findings, the most severe first. */
     static List<Finding> of(ExplanationOrBuilder known) {
         var diagnosis = new Diagnosis(known);
-        diagnosis.lookAtPlaces();
-        diagnosis.lookAtStore();
-        known.getNodesList().stream().filter(NodeView::hasLive).forEach(node -> diagnosis.lookAt(node.getLive()));
-        diagnosis.lookAtFailures();
-        known.getPendingList().forEach(diagnosis::lookAt);
-        known.getScheduledList().forEach(diagnosis::lookAt);
+        diagnosis.checkLocations();
+        diagnosis.checkStore();
+        known.getNodesList().stream().filter(NodeView::hasLive).forEach(node -> diagnosis.check(node.getLive()));
+        diagnosis.checkFailures();
+        known.getPendingList().forEach(diagnosis::check);
+        known.getScheduledList().forEach(diagnosis::check);
         return diagnosis.findings;
     }
 
-    private void lookAtPlaces() {
+    private void checkLocations() {
         var live = known.getNodesList().stream()
                 .filter(node -> node.hasLive() && node.getLive().getPhase() != Phase.LEAVING)
                 .map(node -> node.getNode().getName())
@@ -62,16 +62,16 @@ final class Diagnosis {
             find(
                     "two-owners",
                     "It is in memory on " + String.join(" and ", live) + ".",
-                    "Nothing is lost: the store refuses the one that is behind, and that ends. If they stay two, look at the"
+                    "Nothing is lost: the store fences the outdated instance, which then stops. If both remain, check the"
                             + " network between them.");
         for (var node : known.getNodesList())
             if (!node.getQuarantined().isEmpty())
                 find(
                         "quarantined",
-                        "Its state cannot be made of its events: " + node.getQuarantined() + ".",
+                        "Its state cannot be recovered from its events: " + node.getQuarantined() + ".",
                         "Read the error in the log of " + node.getNode().getName()
                                 + ", look at the events with parvi history " + name()
-                                + ", and run a release whose code can apply them; it is tried again by itself.");
+                                + ", and run a release whose code can apply them; recovery is retried automatically.");
         var isOwned = known.getNodesList().stream().anyMatch(node -> node.getRunsShard() || node.getShardsUnknown());
         var missing = Stream.concat(known.getSilentList().stream(), known.getUnreachableList().stream())
                 .distinct()
@@ -82,34 +82,34 @@ final class Diagnosis {
                     "No node that answers runs shard " + known.getShard() + ", and " + String.join(", ", missing)
                             + (missing.size() == 1 ? " does not answer." : " do not answer."),
                     "Its requests wait until that node answers, or is removed and others take its shards. If it is not coming"
-                            + " back, end its process: a node that is gone is replaced sooner than one that is silent.");
+                            + " back, end its process: a stopped node is replaced sooner than an unresponsive one.");
     }
 
-    private void lookAtStore() {
+    private void checkStore() {
         var problem = known.getStored().getProblem();
         if (!problem.isEmpty())
             find(
                     "store-silent",
-                    "The store did not say what it holds: " + problem + ".",
+                    "The store could not be read: " + problem + ".",
                     "Look at the store and its log.");
     }
 
-    private void lookAt(LiveView live) {
+    private void check(LiveView live) {
         var isRecovering = live.getPhase() == Phase.RECOVERING;
         if (isRecovering && seconds(live.getRecovery()) > STUCK_SECONDS)
             find(
                     "slow-recovery",
-                    String.format(Locale.ROOT, "Its state is being read since %.1f s.", seconds(live.getRecovery())),
-                    "Look at the store: nothing else takes part in this.");
+                    String.format(Locale.ROOT, "It has been recovering for %.1f s.", seconds(live.getRecovery())),
+                    "Check the store: no other component is involved.");
         if (live.getStateBytes() > LARGE_STATE_BYTES)
             find(
                     "large-state",
                     String.format(Locale.ROOT, "Its state has %,d bytes.", live.getStateBytes()),
-                    "Each snapshot stores it and each move reads it: divide it, or keep what is large elsewhere.");
-        if (!lookAtStages(live)) lookAtLoad(live);
+                    "Each snapshot stores it and each move reads it: split it, or store large data elsewhere.");
+        if (!checkStages(live)) checkLoad(live);
     }
 
-    private void lookAtLoad(LiveView live) {
+    private void checkLoad(LiveView live) {
         var wait = mean(readBefore(live), CommandView::getMailbox);
         var isHot = live.getShare() >= HOT_SHARE && live.getCommandsPerSecond() >= HOT_PER_SECOND;
         if (isHot || wait >= LONG_WAIT_SECONDS)
@@ -122,7 +122,7 @@ final class Diagnosis {
                             100 * live.getShare(),
                             wait,
                             live.getMailbox()),
-                    "An entity does one thing after the other: divide it into several, or let its callers ask less often.");
+                    "An entity processes one command at a time: split it into several, or send fewer requests.");
     }
 
     /** Returns the commands that arrived after the recovery. Earlier ones also waited for the recovery. */
@@ -135,26 +135,26 @@ final class Diagnosis {
     }
 
     /** Adds findings for slow stages of the commands, and returns whether there are any. Other commands then wait for that reason. */
-    private boolean lookAtStages(LiveView live) {
+    private boolean checkStages(LiveView live) {
         var before = findings.size();
         var code = slowest(live, Stage.CODE, CommandView::getCode, SLOW_CODE_SECONDS);
         if (!code.isEmpty())
             find(
                     "slow-code",
                     "Its own code takes " + code + ".",
-                    "Whatever waits, reads or calculates for long does not belong into a command: do it before, and send the"
+                    "Blocking, I/O or a long computation does not belong in a command: do it beforehand, and send the"
                             + " result.");
         var lookUp = slowest(live, Stage.LOOK_UP, CommandView::getLookUp, SLOW_STORE_SECONDS);
         if (!lookUp.isEmpty())
             find(
                     "slow-look-up",
-                    "Looking for an old idempotency key takes " + lookUp + ".",
+                    "Looking up an old idempotency key takes " + lookUp + ".",
                     "Look at the store; or let entities remember more outcomes: parvi.sharding.outcomes-max.");
         var store = slowest(live, Stage.STORE, CommandView::getStore, SLOW_STORE_SECONDS);
         if (!store.isEmpty())
             find(
                     "slow-store",
-                    "Until its events are stored, it takes " + store + ".",
+                    "Storing its events takes " + store + ".",
                     "Compare with the other entities of the node (parvi top): if all are slow, look at the disk or the"
                             + " servers of the store.");
         return findings.size() > before;
@@ -175,7 +175,7 @@ final class Diagnosis {
         return mean < limit ? "" : String.format(Locale.ROOT, "%.3f s a command", mean);
     }
 
-    private void lookAtFailures() {
+    private void checkFailures() {
         var now = System.currentTimeMillis();
         for (var node : known.getNodesList())
             node.getFailuresList().stream()
@@ -185,11 +185,11 @@ final class Diagnosis {
                             "write-failed",
                             "Its last failed write on " + node.getNode().getName() + ", at "
                                     + Timestamps.toString(failure.getTime()) + ": " + failure.getWhat() + ".",
-                            "A refused write means that another node had written: look who was removed from the cluster then."
-                                    + " Others mean the store."));
+                            "A refused write means that another node had written: check which node was removed at that time."
+                                    + " Other failures come from the store."));
     }
 
-    private void lookAt(PendingEvents pending) {
+    private void check(PendingEvents pending) {
         var consumer = pending.getConsumer();
         var event = pending.getRevision() == 0 ? "its latest events" : "its event " + pending.getRevision();
         if (pending.getHeld().getAttempts() > 0)
@@ -203,10 +203,10 @@ final class Diagnosis {
             find(
                     "consumer-behind",
                     "The consumer " + consumer + " has not handled " + event + ".",
-                    "See how far it is with parvi consumers " + consumer + ", and look for its name in the logs.");
+                    "Check its progress with parvi consumers " + consumer + ", and look for its name in the logs.");
     }
 
-    private void lookAt(ScheduledCommand command) {
+    private void check(ScheduledCommand command) {
         if (isLate(command.getTime()))
             find(
                     "command-late",

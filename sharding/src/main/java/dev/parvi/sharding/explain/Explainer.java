@@ -51,15 +51,15 @@ public final class Explainer {
     private static final int TEXT_LENGTH_MAX = 2_000;
 
     private final ActorSystem system;
-    private final Here here;
+    private final LocalEntities here;
 
-    private Explainer(ActorSystem system, Here here) {
+    private Explainer(ActorSystem system, LocalEntities here) {
         this.system = system;
         this.here = here;
     }
 
     /** Starts to answer the requests of other nodes. */
-    public static Explainer start(ActorSystem system, Here here, NodeName self) {
+    public static Explainer start(ActorSystem system, LocalEntities here, NodeName self) {
         system.actorOf(ExplainerActor.props(here, self), ACTOR);
         return new Explainer(system, here);
     }
@@ -81,7 +81,7 @@ public final class Explainer {
                     .setCoordinator(oldest(cluster))
                     .addAllSilent(all.silent());
             cluster.state().getUnreachable().forEach(member -> explanation.addUnreachable(text(member)));
-            all.answers().stream().filter(Explainer::hasToSay).forEach(explanation::addNodes);
+            all.answers().stream().filter(Explainer::hasData).forEach(explanation::addNodes);
             return explanation;
         });
     }
@@ -142,7 +142,7 @@ public final class Explainer {
         return text.substring(0, Math.min(text.length(), TEXT_LENGTH_MAX));
     }
 
-    private static boolean hasToSay(NodeView view) {
+    private static boolean hasData(NodeView view) {
         return view.getRunsShard()
                 || view.getShardsUnknown()
                 || view.hasLive()
@@ -196,7 +196,7 @@ public final class Explainer {
     }
 
     /** Provides the diagnostic data of the local node. */
-    public interface Here {
+    public interface LocalEntities {
         /** Returns the live data of an entity, or null if it is not in memory. */
         LiveView.@Nullable Builder live(String name, Now now);
 

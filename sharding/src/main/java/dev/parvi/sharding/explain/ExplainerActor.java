@@ -25,15 +25,15 @@ final class ExplainerActor extends AbstractActor {
      */
     private static final Duration SHARDS_MAX = Duration.ofSeconds(1);
 
-    private final Explainer.Here here;
+    private final Explainer.LocalEntities here;
     private final NodeName self;
 
-    private ExplainerActor(Explainer.Here here, NodeName self) {
+    private ExplainerActor(Explainer.LocalEntities here, NodeName self) {
         this.here = here;
         this.self = self;
     }
 
-    static Props props(Explainer.Here here, NodeName self) {
+    static Props props(Explainer.LocalEntities here, NodeName self) {
         return Props.create(ExplainerActor.class, () -> new ExplainerActor(here, self));
     }
 
@@ -90,11 +90,11 @@ final class ExplainerActor extends AbstractActor {
         return ofType.build();
     }
 
-    private static void onStats(ActorRef region, Consumer<Try<Object>> told) {
+    private static void onStats(ActorRef region, Consumer<Try<Object>> onResult) {
         Patterns.ask(region, ShardRegion.getRegionStatsInstance(), SHARDS_MAX.toMillis())
                 .onComplete(
                         stats -> {
-                            told.accept(stats);
+                            onResult.accept(stats);
                             return Done.done();
                         },
                         ExecutionContext.parasitic$.MODULE$);

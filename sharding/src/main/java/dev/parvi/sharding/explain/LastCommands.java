@@ -58,7 +58,10 @@ public final class LastCommands {
         return views;
     }
 
-    /** Most words are the same as before. Comparing them costs less than what the garbage collector does for each changed reference. */
+    /**
+     * Most strings are the same as before. Comparing them costs less than the garbage collector's write barrier for
+     * each changed reference.
+     */
     @SuppressWarnings("ReferenceEquality")
     private void setWord(int index, String word) {
         if (words[index] != word) words[index] = word;

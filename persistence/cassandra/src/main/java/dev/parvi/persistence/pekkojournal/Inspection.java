@@ -2,7 +2,7 @@ package dev.parvi.persistence.pekkojournal;
 
 import dev.parvi.persistence.pekkojournal.JournalFinding.Contested;
 import dev.parvi.persistence.pekkojournal.JournalFinding.Gap;
-import dev.parvi.persistence.pekkojournal.JournalFinding.Judged;
+import dev.parvi.persistence.pekkojournal.JournalFinding.ClassifiedRow;
 import dev.parvi.persistence.pekkojournal.JournalReport.Progress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ final class Inspection {
     /** Collects the rows of one sequence number, which arrive one by one. */
     final class OneId implements History.Sink {
         private final String persistenceId;
-        private final List<Judged> number = new ArrayList<>();
+        private final List<ClassifiedRow> number = new ArrayList<>();
         private final List<JournalFinding> findings = new ArrayList<>();
         private boolean isCounted;
         private boolean isDamaged;
@@ -92,11 +92,11 @@ final class Inspection {
             if (fate != Fate.KEPT) counterOf(fate).increment();
             if (fate == Fate.OTHER_PARTITION) {
                 // This row arrives late: its number was already reported, and higher ones may still be undecided.
-                find(new Contested(persistenceId, event.sequenceNr(), List.of(new Judged(event, fate))));
+                find(new Contested(persistenceId, event.sequenceNr(), List.of(new ClassifiedRow(event, fate))));
                 return;
             }
             if (!number.isEmpty() && number.get(0).event().sequenceNr() != event.sequenceNr()) closeNumber();
-            number.add(new Judged(event, fate));
+            number.add(new ClassifiedRow(event, fate));
         }
 
         @Override

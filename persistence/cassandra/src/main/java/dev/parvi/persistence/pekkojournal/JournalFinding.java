@@ -11,7 +11,7 @@ public sealed interface JournalFinding {
     <T> T fold(Function<Contested, T> onContested, Function<Gap, T> onGap);
 
     /** A sequence number that was written more than once, or whose only event is discarded because of another writer. */
-    record Contested(String persistenceId, long sequenceNr, List<Judged> rows) implements JournalFinding {
+    record Contested(String persistenceId, long sequenceNr, List<ClassifiedRow> rows) implements JournalFinding {
         public Contested {
             rows = List.copyOf(rows);
         }
@@ -36,5 +36,5 @@ public sealed interface JournalFinding {
     }
 
     /** One row with the result of a replay. The rows of a finding are ordered by time. */
-    record Judged(JournalEvent event, Fate fate) {}
+    record ClassifiedRow(JournalEvent event, Fate fate) {}
 }

@@ -169,7 +169,7 @@ class StockReplayIT {
             assertThat(report.gaps()).isZero();
             var fates = findings.stream()
                     .flatMap(finding -> finding.fold(c -> c.rows().stream(), gap -> java.util.stream.Stream.empty()))
-                    .map(row -> ((JournalFinding.Judged) row).fate())
+                    .map(row -> ((JournalFinding.ClassifiedRow) row).fate())
                     .distinct();
             assertThat(fates)
                     .contains(Fate.KEPT, Fate.OLD_WRITER, Fate.OVERTAKEN, Fate.LAST_NUMBER, Fate.OTHER_PARTITION);

@@ -96,7 +96,7 @@ final class PostgresFeed {
         return second.isHeldUp ? delayed(second) : second.found;
     }
 
-    /** Each writer holds up the events for a moment. It takes longer if its process stands still. */
+    /** Each writer delays the events briefly, or for longer if its process is paused. */
     private FeedPage delayed(Page page) {
         var now = System.nanoTime();
         if (page.horizon != heldUpAt) {

@@ -20,7 +20,7 @@ record PostgresSettings(
 
     PostgresSettings {
         require(schema.matches("[a-z_][a-z0-9_]{0,62}"), "schema", "must be lower-case letters, digits and _");
-        require(!schema.startsWith("pg_"), "schema", "must not begin with pg_, such names are the server's");
+        require(!schema.startsWith("pg_"), "schema", "must not begin with pg_, which the server reserves");
         require(writers >= 1 && writers <= 64, "writers", "must be between 1 and 64");
         require(readers >= 1 && readers <= 64, "readers", "must be between 1 and 64");
         requireBetween(connectTimeout, Duration.ofMinutes(1), "connect-timeout");

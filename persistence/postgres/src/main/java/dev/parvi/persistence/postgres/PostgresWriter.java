@@ -232,7 +232,7 @@ final class PostgresWriter implements Runnable {
         try {
             if (committing || kind != PostgresFailure.COLLISION) drop();
             else if (session != null) session.connection.rollback();
-        } catch (SQLException hopeless) {
+        } catch (SQLException unrecoverable) {
             drop();
         }
     }

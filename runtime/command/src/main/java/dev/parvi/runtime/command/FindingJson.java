@@ -5,7 +5,7 @@ import dev.parvi.persistence.pekkojournal.Fate;
 import dev.parvi.persistence.pekkojournal.JournalFinding;
 import dev.parvi.persistence.pekkojournal.JournalFinding.Contested;
 import dev.parvi.persistence.pekkojournal.JournalFinding.Gap;
-import dev.parvi.persistence.pekkojournal.JournalFinding.Judged;
+import dev.parvi.persistence.pekkojournal.JournalFinding.ClassifiedRow;
 import dev.parvi.persistence.pekkojournal.JournalReport;
 import dev.parvi.runtime.management.Json;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class FindingJson {
         });
     }
 
-    private static void write(Judged row, JsonGenerator json) throws IOException {
+    private static void write(ClassifiedRow row, JsonGenerator json) throws IOException {
         json.writeStartObject();
         json.writeStringField("writer", row.event().writer());
         json.writeStringField("time", row.event().time().toString());

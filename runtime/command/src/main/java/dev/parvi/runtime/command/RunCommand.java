@@ -90,7 +90,7 @@ final class RunCommand implements Callable<Integer> {
             node.awaitReady();
             announce(node, layers);
             if (stopWhenReady) return serveOne(node);
-            node.awaitOver().ifPresent(failure -> {
+            node.awaitTermination().ifPresent(failure -> {
                 throw failure;
             });
             return StartFailure.Exit.OK.code();

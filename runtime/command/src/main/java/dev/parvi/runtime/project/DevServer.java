@@ -140,7 +140,7 @@ public final class DevServer implements AutoCloseable {
 
     /** Entities can end a node, for example with an error of the JVM. */
     private void reportEnd(Node started) {
-        var reason = started.awaitOver();
+        var reason = started.awaitTermination();
         synchronized (this) {
             if (node != started) return;
             forwarder.refuse();

@@ -84,7 +84,7 @@ final class JvmNode implements TestNode {
         try {
             started.awaitReady();
             LOG.info("Ready at {}, management {}", url(), managementUrl());
-            started.awaitOver().ifPresent(failure -> {
+            started.awaitTermination().ifPresent(failure -> {
                 throw failure;
             });
             return StartFailure.Exit.OK.code();

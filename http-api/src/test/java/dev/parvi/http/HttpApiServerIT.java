@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract of {@code docs/http.md}, header by header. */
 @Isolated("counts the threads that are started")
-class HttpEdgeIT {
+class HttpApiServerIT {
     private static final TestHttpServer SERVER = TestHttpServer.start();
     private static int ids;
 
@@ -362,7 +362,7 @@ class HttpEdgeIT {
                 "taken", ConfigFactory.parseString("pekko.loglevel = OFF").withFallback(ConfigFactory.load()));
         var settings = HttpSettings.from(ConfigFactory.load()).withPort(port);
 
-        assertThatThrownBy(() -> HttpEdge.start(
+        assertThatThrownBy(() -> HttpApiServer.start(
                                 system,
                                 List.of(WalletEntity.TYPE),
                                 SERVER.entities,
@@ -372,7 +372,7 @@ class HttpEdgeIT {
                         .join())
                 .rootCause()
                 .satisfies(root -> assertThat(root).isNotNull());
-        assertThatThrownBy(() -> HttpEdge.start(
+        assertThatThrownBy(() -> HttpApiServer.start(
                                 system,
                                 List.of(WalletEntity.TYPE),
                                 SERVER.entities,

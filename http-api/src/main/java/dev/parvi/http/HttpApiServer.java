@@ -33,7 +33,7 @@ import scala.concurrent.Future;
 import scala.concurrent.Future$;
 
 /** The HTTP server of one node. It gives access to all entities of the given types, on any node of the cluster. */
-public final class HttpEdge {
+public final class HttpApiServer {
     private static final Duration LEAVING_TIME = Duration.ofSeconds(1);
     private static final Duration ANSWER_TIME = Duration.ofMillis(500);
 
@@ -44,7 +44,7 @@ public final class HttpEdge {
     private final TlsSettings tls;
     private @Nullable CompletableFuture<Void> drained;
 
-    private HttpEdge(
+    private HttpApiServer(
             Listener listener, RequestHandler handler, InFlight inFlight, Admission admission, TlsSettings tls) {
         this.tls = tls;
         this.admission = admission;
@@ -57,7 +57,7 @@ public final class HttpEdge {
      * Starts the server. It uses {@code signIn} only if the settings close the client port. The future fails with an {@link IllegalStateException} if the port is not available. This method throws an
      * {@link IllegalArgumentException} if two types or methods have the same path, or if a validation rule of a request is invalid.
      */
-    public static CompletableFuture<HttpEdge> start(
+    public static CompletableFuture<HttpApiServer> start(
             ActorSystem system,
             List<EntityType<?, ?>> types,
             EntityClient client,
@@ -94,7 +94,7 @@ public final class HttpEdge {
                     settings.connections(),
                     settings.echoRoute() ? echoBeside(handler) : handler);
             return CompletableFuture.completedFuture(
-                    new HttpEdge(listener, handler, inFlight, admission, settings.tls()));
+                    new HttpApiServer(listener, handler, inFlight, admission, settings.tls()));
         } catch (IOException | RuntimeException failure) {
             inFlight.stop();
             return CompletableFuture.failedFuture(notBound(settings, failure));
