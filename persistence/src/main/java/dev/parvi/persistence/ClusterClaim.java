@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.parvi.persistence.EventStore.Append;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.protobuf.ClusterRecord;
-import dev.parvi.protobuf.JournalRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +23,11 @@ public record ClusterClaim(String cluster, String host, Instant since) {
 
     private static ClusterClaim of(EventStore.StoredEvent stored) {
         try {
-            var event = JournalRecord.parseFrom(stored.record()).getEvent();
+            var event = StoredEvents.require(stored);
             var claim = ClusterRecord.parseFrom(event.getPayload());
             return new ClusterClaim(claim.getCluster(), claim.getHost(), Instant.ofEpochMilli(event.getTimeMillis()));
         } catch (InvalidProtocolBufferException damaged) {
-            throw new IllegalStateException("the claim of the store is not readable", damaged);
+            throw new DamagedRecord("journal", ENTITY, stored.revision(), "is not a claim");
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.parvi.persistence;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.lists.ListedEvent;
@@ -53,7 +52,7 @@ final class RecordCodec {
 
     /** Returns the key by which the event is indexed. Empty if there is none, as in the emptied record of a deleted event. */
     static String keyOf(StoredEvent stored) {
-        return keyOf(parse(stored).getEvent());
+        return keyOf(StoredEvents.require(stored));
     }
 
     /** Generated keys are not indexed, because only the HTTP server that generated them retries, and it searches the latest events. */
@@ -63,7 +62,7 @@ final class RecordCodec {
     }
 
     PersistentRepr decode(StoredEvent stored) {
-        var record = parse(stored);
+        var record = StoredEvents.parse(stored);
         var payload = record.hasEvent() ? record.getEvent() : decodeForeign(record.getForeign());
         var event = PersistentRepr.apply(
                         payload,
@@ -79,7 +78,7 @@ final class RecordCodec {
 
     /** Returns the outcome that the event contains, or one without a key. */
     static OutcomeRecord outcome(StoredEvent stored) {
-        return parse(stored).getEvent().getOutcome();
+        return StoredEvents.require(stored).getOutcome();
     }
 
     Snapshot encode(SnapshotMetadata metadata, Object snapshot) {
@@ -120,15 +119,5 @@ final class RecordCodec {
         return serialization
                 .deserialize(record.getPayload().toByteArray(), record.getSerializerId(), record.getManifest())
                 .get();
-    }
-
-    private static JournalRecord parse(StoredEvent stored) {
-        try {
-            return JournalRecord.parseFrom(stored.record());
-        } catch (InvalidProtocolBufferException damaged) {
-            throw new IllegalStateException(
-                    "the record of " + stored.entity() + " at revision " + stored.revision() + " is not readable",
-                    damaged);
-        }
     }
 }

@@ -32,8 +32,13 @@ public final class StoredEvents {
      * itself does.
      */
     public static EventRecord require(StoredEvent stored) {
+        return parse(stored).getEvent();
+    }
+
+    /** Returns the whole record. Throws {@link DamagedRecord} if it is unreadable. */
+    static JournalRecord parse(StoredEvent stored) {
         try {
-            return JournalRecord.parseFrom(stored.record()).getEvent();
+            return JournalRecord.parseFrom(stored.record());
         } catch (InvalidProtocolBufferException unreadable) {
             throw new DamagedRecord("journal", stored.entity(), stored.revision(), "is not readable");
         }

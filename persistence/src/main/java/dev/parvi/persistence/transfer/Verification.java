@@ -1,13 +1,12 @@
 package dev.parvi.persistence.transfer;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.EntityExtent;
 import dev.parvi.persistence.EventStore.SnapshotRange;
 import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.protobuf.JournalRecord;
+import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -111,11 +110,9 @@ public final class Verification {
             next = event.revision() + 1;
             read++;
             try {
-                check(
-                        event.revision(),
-                        JournalRecord.parseFrom(event.record()).getEvent().getOutcome());
-            } catch (InvalidProtocolBufferException unreadable) {
-                report(extent.entity(), event.revision(), "is not readable");
+                check(event.revision(), StoredEvents.require(event).getOutcome());
+            } catch (DamagedRecord unreadable) {
+                report(extent.entity(), event.revision(), unreadable.what());
             }
         }
 

@@ -1,11 +1,10 @@
 package dev.parvi.testkit.history;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.protobuf.JournalRecord;
+import dev.parvi.persistence.StoredEvents;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -87,11 +86,9 @@ final class StoredJournal implements Journal {
             if (event.revision() < next) return;
             next = event.revision() + 1;
             try {
-                reader.onEvent(
-                        event.revision(),
-                        JournalRecord.parseFrom(event.record()).getEvent());
-            } catch (InvalidProtocolBufferException unreadable) {
-                reader.onDamage(event.revision(), "is not readable");
+                reader.onEvent(event.revision(), StoredEvents.require(event));
+            } catch (DamagedRecord unreadable) {
+                reader.onDamage(event.revision(), unreadable.what());
             }
         }
     }
