@@ -67,8 +67,8 @@ final class Bars {
     }
 
     private void onNote(LogEntry note) {
-        if (note.text().contains("ended on its own")) begin(note.node(), note.at(), Kind.GONE, note.text());
-        if (note.text().contains("is ready")) close(note.node(), note.at());
+        if (note.type() == DrillLog.Type.EXITED) begin(note.node(), note.at(), Kind.GONE, note.text());
+        if (note.type() == DrillLog.Type.READY) close(note.node(), note.at());
     }
 
     private void partition(Duration at, String notation) {

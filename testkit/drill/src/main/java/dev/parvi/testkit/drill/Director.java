@@ -117,7 +117,7 @@ final class Director {
             if (cluster.node(name).isAlive() || !down.add(name)) continue;
             var code = cluster.node(name).exitCode();
             var why = code == 0 && isStopped ? ": it received a signal to stop, such as Ctrl-C in a terminal" : "";
-            log.note(name, name + " ended on its own, with exit code " + code + why);
+            log.note(DrillLog.Type.EXITED, name, name + " ended on its own, with exit code " + code + why);
         }
     }
 
@@ -178,7 +178,7 @@ final class Director {
 
     private void noteReady(String lane, String what, long begun) {
         var seconds = (System.nanoTime() - begun) / 1e9;
-        log.note(lane, String.format(Locale.ROOT, "%s is ready, %.1f s after its start", what, seconds));
+        log.note(DrillLog.Type.READY, lane, String.format(Locale.ROOT, "%s is ready, %.1f s after its start", what, seconds));
     }
 
     private void apply(Fault fault) throws InterruptedException {

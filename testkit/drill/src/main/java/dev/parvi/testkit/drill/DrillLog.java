@@ -31,7 +31,7 @@ final class DrillLog {
 
     /** Logs a fault that begins now. */
     void fault(String notation) {
-        add(new LogEntry(elapsed(), notation, true, ""));
+        add(new LogEntry(elapsed(), notation, Type.FAULT, ""));
     }
 
     /**
@@ -40,7 +40,11 @@ final class DrillLog {
      * @param node the node concerned, {@code store}, or an empty string for the whole cluster
      */
     void note(String node, String text) {
-        add(new LogEntry(elapsed(), text, false, node));
+        note(Type.NOTE, node, text);
+    }
+
+    void note(Type type, String node, String text) {
+        add(new LogEntry(elapsed(), text, type, node));
     }
 
     private void add(LogEntry entry) {
@@ -66,8 +70,19 @@ final class DrillLog {
      * One entry of the log.
      *
      * @param text the notation of a fault, or a sentence
-     * @param isFault whether the drill caused it
      * @param node the node concerned, {@code store}, or an empty string for the whole cluster
      */
-    record LogEntry(Duration at, String text, boolean isFault, String node) {}
+    record LogEntry(Duration at, String text, Type type, String node) {
+        boolean isFault() {
+            return type == Type.FAULT;
+        }
+    }
+
+    /** What an entry reports. The drill causes faults, and observes the rest. */
+    enum Type {
+        FAULT,
+        EXITED,
+        READY,
+        NOTE
+    }
 }

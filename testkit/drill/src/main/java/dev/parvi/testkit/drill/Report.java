@@ -142,12 +142,12 @@ final class Report {
         var counts = result.verdict().counts();
         add("<section>\n<h2>Numbers</h2>\n<table>\n");
         row("Commands acknowledged", number(counts.acknowledged()));
-        result.types().forEach((type, count) -> row("of which to " + type, number(count)));
-        row("of which repeated from the stored outcome", number(counts.replayed()));
+        result.types().forEach((type, count) -> part("to " + type, number(count)));
+        part("repeated from the stored outcome", number(counts.replayed()));
         row("Retried until the outcome was known", number(counts.retried()));
         row("Answered queries, and commands that stored nothing", number(counts.answered()));
         row("Rejected", number(counts.refused()));
-        result.refusals().forEach((why, count) -> row("of which " + why, number(count)));
+        result.refusals().forEach((why, count) -> part(why, number(count)));
         row("Outcome unknown", number(counts.undecided()));
         row("Entities", number(counts.entities()));
         row("Events delivered by streams", number(counts.seen()) + " in " + counts.streams() + " streams");
@@ -189,8 +189,15 @@ final class Report {
     }
 
     private void row(String name, String value) {
-        var isPart = name.startsWith("of which");
-        add("<tr" + (isPart ? " class=\"part\"" : "") + "><td>" + escaped(name) + "</td><td>" + escaped(value)
+        row("<tr>", name, value);
+    }
+
+    private void part(String name, String value) {
+        row("<tr class=\"part\">", "of which " + name, value);
+    }
+
+    private void row(String startTag, String name, String value) {
+        add(startTag + "<td>" + escaped(name) + "</td><td>" + escaped(value)
                 + "</td></tr>\n");
     }
 

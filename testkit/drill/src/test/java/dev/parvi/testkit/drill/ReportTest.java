@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.testkit.drill.DrillLog.LogEntry;
+import dev.parvi.testkit.drill.DrillLog.Type;
 import dev.parvi.testkit.drill.DrillResult.Sample;
 import dev.parvi.testkit.drill.DrillResult.Stall;
 import dev.parvi.testkit.history.Verdict;
@@ -110,12 +111,12 @@ class ReportTest {
                         fault(1, "kill A"),
                         fault(2, "partition A B | C"),
                         fault(4, "restart A"),
-                        note(6, "A", "A is ready, 2.0 s after its start"),
+                        note(6, Type.READY, "A", "A is ready, 2.0 s after its start"),
                         fault(6, "stop store"),
                         fault(7, "heal"),
                         fault(8, "start store"),
-                        note(8, "C", "C ended on its own, with exit code 5"),
-                        note(9, "store", "the store is ready, 1.0 s after its start")),
+                        note(8, Type.EXITED, "C", "C ended on its own, with exit code 5"),
+                        note(9, Type.READY, "store", "the store is ready, 1.0 s after its start")),
                 Duration.ofSeconds(9));
         assertThat(bars.stream()
                         .map(bar -> bar.lane()
@@ -136,11 +137,11 @@ class ReportTest {
     }
 
     private static LogEntry fault(int second, String notation) {
-        return new LogEntry(Duration.ofSeconds(second), notation, true, "");
+        return new LogEntry(Duration.ofSeconds(second), notation, Type.FAULT, "");
     }
 
-    private static LogEntry note(int second, String node, String text) {
-        return new LogEntry(Duration.ofSeconds(second), text, false, node);
+    private static LogEntry note(int second, Type type, String node, String text) {
+        return new LogEntry(Duration.ofSeconds(second), text, type, node);
     }
 
     private static Document xml(String text) throws Exception {
@@ -182,9 +183,9 @@ class ReportTest {
         Builder happened() {
             entries.addAll(List.of(
                     fault(5, "kill A"),
-                    note(9, "", NASTY),
+                    note(9, Type.NOTE, "", NASTY),
                     fault(10, "restart A"),
-                    note(15, "A", "A is ready, 5.0 s after its start"),
+                    note(15, Type.READY, "A", "A is ready, 5.0 s after its start"),
                     fault(20, "freeze B"),
                     fault(30, "thaw B"),
                     fault(32, "lose A -> B 0.2"),
@@ -195,7 +196,7 @@ class ReportTest {
                     fault(50, "flap A - C 4 x 500 ms"),
                     fault(52, "freeze store"),
                     fault(55, "thaw store"),
-                    note(41, "C", "C ended on its own, with exit code 5")));
+                    note(41, Type.EXITED, "C", "C ended on its own, with exit code 5")));
             for (var second = 1; second <= 60; second++)
                 samples.add(new Sample(Duration.ofSeconds(second), second % 7 * 40L, Duration.ofMillis(second * 10L)));
             stalls.add(new Stall(Duration.ofSeconds(3), Duration.ofMillis(3_400)));
