@@ -37,8 +37,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.collection.immutable.$colon$colon;
 import scala.collection.immutable.List;
+import scala.collection.immutable.$colon$colon;
 import scala.collection.immutable.Nil$;
 
 /** Builds responses. Parts that all responses share are created once. */
@@ -298,10 +298,6 @@ final class Answers {
     /** Returns a redirect from the root path of a node to the API explorer, with a list of the available pages. */
     static HttpResponse start() {
         return response(FOUND, with(TO_EXPLORER, with(NO_CACHE, NO_HEADERS)), TEXT, START);
-    }
-
-    static HttpResponse echo(ResponseEntity body) {
-        return new HttpResponse(OK, NO_HEADERS, body, PROTOCOL);
     }
 
     /** Returns the response to an OPTIONS request, with the allowed methods. */

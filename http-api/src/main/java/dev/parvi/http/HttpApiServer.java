@@ -4,7 +4,6 @@ import com.google.protobuf.Descriptors.Descriptor;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityType;
 import dev.parvi.http.admission.Admission;
-import dev.parvi.http.admission.Client;
 import dev.parvi.http.admission.Listener;
 import dev.parvi.http.json.Codecs;
 import dev.parvi.http.json.JsonBytes;
@@ -24,13 +23,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.http.scaladsl.model.HttpRequest;
-import org.apache.pekko.http.scaladsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
-import scala.concurrent.Future;
-import scala.concurrent.Future$;
 
 /** The HTTP server of one node. It gives access to all entities of the given types, on any node of the cluster. */
 public final class HttpApiServer {
@@ -92,21 +86,13 @@ public final class HttpApiServer {
                     PekkoServer.settings(system, settings),
                     settings.tls(),
                     settings.connections(),
-                    settings.echoRoute() ? echoBeside(handler) : handler);
+                    settings.echoRoute() ? new EchoRoute(handler) : handler);
             return CompletableFuture.completedFuture(
                     new HttpApiServer(listener, handler, inFlight, admission, settings.tls()));
         } catch (IOException | RuntimeException failure) {
             inFlight.stop();
             return CompletableFuture.failedFuture(notBound(settings, failure));
         }
-    }
-
-    /** Returns the bodies of requests to {@code /echo}, so that benchmarks can measure the server without an entity. */
-    private static BiFunction<HttpRequest, Client, Future<HttpResponse>> echoBeside(RequestHandler handler) {
-        return (request, client) ->
-                RequestPath.firstSegment(request.uri().path()).equals("echo")
-                        ? Future$.MODULE$.successful(Answers.echo(request.entity()))
-                        : handler.apply(request, client);
     }
 
     static List<Descriptor> requestsOf(List<EntityType<?, ?>> types) {
