@@ -38,7 +38,11 @@ public interface EventStore extends AutoCloseable {
      * UnusableStore} with the reason if that fails.
      */
     static EventStore open(Config config) {
-        var settings = PersistenceSettings.from(config);
+        return open(PersistenceSettings.from(config), config);
+    }
+
+    /** Opens the store like {@link #open(Config)}, with the settings that the caller has already read from this configuration. */
+    static EventStore open(PersistenceSettings settings, Config config) {
         return usable(kind -> kind.open(settings, config), settings);
     }
 

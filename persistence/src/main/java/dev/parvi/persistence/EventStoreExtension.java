@@ -30,7 +30,7 @@ public final class EventStoreExtension implements Extension {
 
     private EventStoreExtension(ExtendedActorSystem system) {
         settings = PersistenceSettings.from(system.settings().config());
-        store = EventStore.open(system.settings().config());
+        store = EventStore.open(settings, system.settings().config());
         snapshots = new EntitySnapshots(store, List.of());
         system.registerOnTermination(store::close);
     }

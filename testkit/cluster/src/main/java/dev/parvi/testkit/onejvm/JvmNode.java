@@ -79,7 +79,7 @@ final class JvmNode implements TestNode {
     private int serve(List<String> arguments) {
         var config = Parvi.settingsOfRun(arguments).effective();
         var settings = NodeSettings.from(config);
-        var started = Node.start(config, EntityCatalog.load(settings.entityFolders()));
+        var started = Node.start(config, settings, EntityCatalog.load(settings.entityFolders()));
         node = started;
         try {
             started.awaitReady();
