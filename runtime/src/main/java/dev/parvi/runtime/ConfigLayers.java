@@ -26,6 +26,8 @@ import java.util.stream.Collectors;
 public final class ConfigLayers {
     private static final Set<String> OVERLAYS = new TreeSet<>(Set.of("local", "production", "test"));
     private static final String OVERLAY_KEY = "parvi.node.overlay";
+    private static final String HTTP_ATTEMPT = "parvi.http.attempt-timeout";
+    private static final String SHARDING_ATTEMPT = "parvi.sharding.attempt-timeout";
     /** The settings of Kafka's own clients. Only Kafka knows their keys, and which values are secret. */
     private static final String OF_KAFKA_CLIENTS = "parvi.kafka.client";
     /** The variables that the script {@code parvi} and the commands that ask a node read. */
@@ -79,7 +81,7 @@ public final class ConfigLayers {
             var small = new ConfigLayers(List.copyOf(layers));
             var isChosen =
                     own.stream().anyMatch(layer -> layer.config().hasPathOrNull(ClusterSizeSettings.STABLE_AFTER));
-            return isChosen ? small : small.grown(own.size());
+            return (isChosen ? small : small.grown(own.size())).withAttemptTimeout();
         } catch (ConfigException e) {
             throw StartFailure.usage("The settings cannot be resolved: " + e.getMessage() + ".");
         }
@@ -123,6 +125,18 @@ public final class ConfigLayers {
         var grown = new ArrayList<>(layers);
         grown.add(below, new Layer("default for " + size.nodes() + " nodes", size.grown(effective)));
         return new ConfigLayers(List.copyOf(grown));
+    }
+
+    /** Raises the default time limit of an HTTP attempt, so that the attempt to reach the entity always ends first. */
+    private ConfigLayers withAttemptTimeout() {
+        if (!origin(HTTP_ATTEMPT).equals("default")) return this;
+        var needed = NodeSettings.reading(() -> effective.getDuration(SHARDING_ATTEMPT))
+                .plusSeconds(1);
+        if (needed.compareTo(effective.getDuration(HTTP_ATTEMPT)) <= 0) return this;
+        var name = "derived from " + SHARDING_ATTEMPT;
+        var derived = new ArrayList<>(layers);
+        derived.add(0, new Layer(name, single(HTTP_ATTEMPT, needed.toMillis() + "ms", name)));
+        return new ConfigLayers(List.copyOf(derived));
     }
 
     /** Returns the complete configuration for an actor system, including Pekko's keys. */

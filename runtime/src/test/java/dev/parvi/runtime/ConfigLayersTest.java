@@ -61,6 +61,14 @@ class ConfigLayersTest {
                 .isEqualTo(layers.effective().getDuration("parvi.node.failure.stable-after"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1s, '', 3", "2s, '', 3", "7s, '', 8", "7s, 3s, 3", "7s, 20s, 20"})
+    void an_http_attempt_outlasts_a_sharding_attempt_unless_it_is_set(String sharding, String http, long seconds) {
+        var environment = http.isEmpty() ? Map.<String, String>of() : Map.of("PARVI_HTTP_ATTEMPT_TIMEOUT", http);
+        var layers = ConfigLayers.of(environment, List.of(), Map.of("parvi.sharding.attempt-timeout", sharding));
+        assertThat(layers.effective().getDuration("parvi.http.attempt-timeout")).hasSeconds(seconds);
+    }
+
     @Test
     void contact_points_determine_the_number_of_nodes_unless_it_is_set() {
         var points = Map.of(
