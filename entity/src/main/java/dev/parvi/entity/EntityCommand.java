@@ -35,7 +35,15 @@ public record EntityCommand(
      * The prefix of generated keys, for callers that send none. Only the component that generated the key uses it for retries, within
      * seconds, so stores need not index it.
      */
-    public static final String MADE_KEY_PREFIX = "~";
+    public static final String GENERATED_KEY_PREFIX = "~";
+
+    /**
+     * The prefix of generated keys.
+     *
+     * @deprecated use {@link #GENERATED_KEY_PREFIX}
+     */
+    @Deprecated
+    public static final String MADE_KEY_PREFIX = GENERATED_KEY_PREFIX;
 
     /** Creates a command that was not scheduled. */
     public EntityCommand(

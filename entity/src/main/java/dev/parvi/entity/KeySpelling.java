@@ -27,7 +27,7 @@ public final class KeySpelling {
 
     /** Returns whether the key was generated for a caller that sent none. */
     static boolean isGenerated(String key) {
-        return unquoted(key).startsWith(EntityCommand.MADE_KEY_PREFIX);
+        return unquoted(key).startsWith(EntityCommand.GENERATED_KEY_PREFIX);
     }
 
     static boolean isQuoted(String key) {

@@ -93,8 +93,8 @@ final class Callers {
 
     private static Refusal refusal(NotSignedIn.Reason reason) {
         return reason == NotSignedIn.Reason.UNVERIFIABLE
-                ? Refusal.of(ProblemKind.NOT_SERVING, reason.words())
-                : refusal(ProblemKind.UNAUTHENTICATED, reason.words(), "Bearer error=\"invalid_token\"");
+                ? Refusal.of(ProblemKind.NOT_SERVING, reason.message())
+                : refusal(ProblemKind.UNAUTHENTICATED, reason.message(), "Bearer error=\"invalid_token\"");
     }
 
     private static Refusal unauthenticated() {

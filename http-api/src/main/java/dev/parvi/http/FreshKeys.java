@@ -25,7 +25,7 @@ final class FreshKeys {
     /** Returns a key of 23 characters. */
     String next() {
         var bytes = ByteBuffer.allocate(16).putLong(process).putLong(scrambled(counter.getAndIncrement()));
-        return EntityCommand.MADE_KEY_PREFIX + ENCODER.encodeToString(bytes.array());
+        return EntityCommand.GENERATED_KEY_PREFIX + ENCODER.encodeToString(bytes.array());
     }
 
     /** The finalizer of SplitMix64 (Steele, Lea, Flood 2014), a bijection. */

@@ -116,7 +116,7 @@ public final class HttpApiServer {
         var load = admission.load();
         var refused = new TreeMap<>(listener.cuts());
         admission.refused().forEach((reason, count) -> refused.merge(reason, count, Long::sum));
-        return new HttpFigures(listener.size(), load.requests(), load.atWork(), load.queued(), load.limit(), refused);
+        return new HttpFigures(listener.size(), load.requests(), load.running(), load.queued(), load.limit(), refused);
     }
 
     public TlsSettings tls() {

@@ -5,8 +5,8 @@ import static dev.parvi.protobuf.ReservedPaths.EVENTS;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import dev.parvi.entity.EntityType;
-import dev.parvi.http.Lookups.LookupRequest;
 import dev.parvi.http.Lookups.LookupKind;
+import dev.parvi.http.Lookups.LookupRequest;
 import dev.parvi.http.json.MessageShape;
 import dev.parvi.http.json.Text;
 import dev.parvi.http.validation.AccessRule;
@@ -113,12 +113,12 @@ final class Routes {
     private void addChosen(ChosenPath chosen) {
         var binding = chosen.binding();
         var description = chosen.route().type() + "." + chosen.route().method().name() + ": " + binding;
-        var rival = tree.rival(binding.method(), binding.template());
-        if (rival != null && rival.isChosen())
-            throw new IllegalArgumentException("a request may match two paths: " + description + ", and " + rival.description()
+        var conflicting = tree.conflicting(binding.method(), binding.template());
+        if (conflicting != null && conflicting.isChosen())
+            throw new IllegalArgumentException("a request may match two paths: " + description + ", and " + conflicting.description()
                     + "; give one of them a segment that the other does not have");
-        var victims = tree.victims(binding.method(), binding.template());
-        Stream.concat(Stream.ofNullable(rival), victims.stream())
+        var shadowed = tree.shadowed(binding.method(), binding.template());
+        Stream.concat(Stream.ofNullable(conflicting), shadowed.stream())
                 .filter(route -> !route.isChosen())
                 .findFirst()
                 .ifPresent(route -> {

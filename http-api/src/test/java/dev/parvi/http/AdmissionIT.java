@@ -107,7 +107,7 @@ class AdmissionIT {
                 send(waiting, POST + DEPOSIT.length() + "\r\nConnection: close\r\n\r\n" + DEPOSIT);
                 Awaitility.await()
                         .until(() -> server.api.figures().requests() == 1
-                                && server.api.figures().atWork() == 0);
+                                && server.api.figures().running() == 0);
 
                 assertThat(server.get("/wallet/b").statusCode()).isEqualTo(200);
                 assertThat(read(waiting)).startsWith("HTTP/1.1 200");

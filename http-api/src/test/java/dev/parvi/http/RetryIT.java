@@ -152,7 +152,7 @@ class RetryIT {
 
         var answer = CompletableFuture.supplyAsync(() -> SERVER.get(wallet));
         await().until(() -> SERVER.entities.attempts().size() == 2);
-        await().until(() -> SERVER.api.figures().atWork(), Long.valueOf(0)::equals);
+        await().until(() -> SERVER.api.figures().running(), Long.valueOf(0)::equals);
         assertThat(answer).isNotDone();
         SERVER.entities.release();
 

@@ -49,13 +49,13 @@ public final class Evidence implements Callable<Integer> {
     private long seed;
 
     @Option(
-            names = "--mishap",
+            names = {"--fault", "--mishap"},
             split = ",",
             description = "Kinds of faults, as listed by parvi drill --list. Default: all.")
     private List<String> faultKinds = List.of();
 
     @Option(
-            names = "--kept",
+            names = {"--results", "--kept"},
             paramLabel = "DIR",
             description =
                     "Folder for the results of drills. Results of an earlier run with the same options are reused.")
@@ -77,7 +77,7 @@ public final class Evidence implements Callable<Integer> {
             description = "Number of rolling restarts (default: ${DEFAULT-VALUE}).")
     private int rolls;
 
-    @Option(names = "--look-on", defaultValue = "15", description = "Seconds to measure after each failure (default: ${DEFAULT-VALUE}).")
+    @Option(names = {"--observe", "--look-on"}, defaultValue = "15", description = "Seconds to measure after each failure (default: ${DEFAULT-VALUE}).")
     private int observationTime;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Additional settings of the nodes.")

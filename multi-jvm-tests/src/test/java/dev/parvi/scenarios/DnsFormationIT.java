@@ -101,7 +101,7 @@ final class DnsFormationIT {
         list(nodes.add(3, "parvi.node.formation.give-up-after=15s"));
 
         nodes.awaitExitWithoutPeers();
-        assertThat(nodes.get(0).logged()).contains(NAME + " lists so many nodes: 1");
+        assertThat(nodes.get(0).logged()).contains(NAME + ": 1");
         assertThat(names.asked()).isPositive();
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests cluster formation through the Kubernetes API, with Pekko's discovery. */
 @Timeout(900)
 final class KubernetesFormationIT {
-    private static final String LISTED = "Kubernetes for app.kubernetes.io/instance=parvi lists so many nodes: ";
+    private static final String LISTED = "Nodes listed by Kubernetes for app.kubernetes.io/instance=parvi: ";
 
     @TempDir
     Path folder;

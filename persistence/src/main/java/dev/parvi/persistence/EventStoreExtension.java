@@ -77,7 +77,7 @@ public final class EventStoreExtension implements Extension {
 
             @Override
             public CompletableFuture<Optional<OutcomeRecord>> find(String persistenceId, String key) {
-                var found = KeySpelling.unquoted(key).startsWith(EntityCommand.MADE_KEY_PREFIX)
+                var found = KeySpelling.unquoted(key).startsWith(EntityCommand.GENERATED_KEY_PREFIX)
                         ? generated.find(persistenceId, key)
                         : findHead.apply(persistenceId)
                                 .thenCompose(head -> store.find(persistenceId, key)

@@ -131,7 +131,7 @@ final class ClientWriter {
                         + method + " method, " + message + " request, "
                         + java.name("java.lang", "Class") + "<R> reply)");
         java.line("var ownKey = method.isQuery() ? \"\" : key.isEmpty() ? " + entityCommand
-                + ".MADE_KEY_PREFIX + " + java.name("java.util", "UUID")
+                + ".GENERATED_KEY_PREFIX + " + java.name("java.util", "UUID")
                 + ".randomUUID().toString() : key;");
         java.line("var deadline = " + java.name("java.time", "Instant") + ".now().plus(timeout);");
         java.line("var command = new " + entityCommand + "(");

@@ -188,7 +188,7 @@ public final class HttpRules {
     private static String known(Descriptor message) {
         var names = new TreeSet<String>();
         message.getFields().forEach(field -> names.add(field.getName()));
-        return names.isEmpty() ? message.getName() + " has no fields" : "known are " + String.join(", ", names);
+        return names.isEmpty() ? message.getName() + " has no fields" : "the fields are " + String.join(", ", names);
     }
 
     private String describe(Binding binding) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the template for a path. Templates with a matching verb come first. Then, from left to right, literals precede {@code *}, which
- * precedes {@code **}. If {@link #rival} was null for all templates, the result is the most specific template. Add all templates first;
+ * precedes {@code **}. If {@link #conflicting} was null for all templates, the result is the most specific template. Add all templates first;
  * lookups are thread-safe afterwards.
  *
  * @param <T> the target of a template
@@ -27,7 +27,7 @@ public final class PathTree<T> {
      * Returns the target of a template with the same HTTP method that matches some of the same paths while neither is more specific, or
      * null.
      */
-    public @Nullable T rival(String method, PathTemplate template) {
+    public @Nullable T conflicting(String method, PathTemplate template) {
         return entries.stream()
                 .filter(entry -> entry.method.equals(method) && Overlap.isAmbiguous(entry.template, template))
                 .map(Entry::target)
@@ -36,7 +36,7 @@ public final class PathTree<T> {
     }
 
     /** Returns the targets of templates with the same HTTP method that would lose paths to this template because it is more specific. */
-    public List<T> victims(String method, PathTemplate template) {
+    public List<T> shadowed(String method, PathTemplate template) {
         return entries.stream()
                 .filter(entry -> entry.method.equals(method) && Overlap.covers(entry.template, template))
                 .map(Entry::target)
@@ -45,7 +45,7 @@ public final class PathTree<T> {
 
     /** Adds a template. Throws an {@link IllegalArgumentException} if it is ambiguous with an earlier one. */
     public void add(String method, PathTemplate template, T target) {
-        if (rival(method, template) != null)
+        if (conflicting(method, template) != null)
             throw new IllegalArgumentException("the path \"" + template + "\" is there already");
         var entry = new Entry<>(method, template, target);
         entries.add(entry);

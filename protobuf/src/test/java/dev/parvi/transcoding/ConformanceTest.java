@@ -250,8 +250,8 @@ class ConformanceTest {
         var tree = new PathTree<String>();
         tree.add("GET", PathTemplate.of(one), one);
 
-        assertThat(tree.rival("GET", PathTemplate.of(other))).isEqualTo(isRefused ? one : null);
-        assertThat(tree.rival("POST", PathTemplate.of(other))).isNull();
+        assertThat(tree.conflicting("GET", PathTemplate.of(other))).isEqualTo(isRefused ? one : null);
+        assertThat(tree.conflicting("POST", PathTemplate.of(other))).isNull();
     }
 
     @Test
@@ -276,8 +276,8 @@ class ConformanceTest {
         tree.add("POST", PathTemplate.of("/v1/{a}"), "other method");
         tree.add("GET", PathTemplate.of("/v1/m/n"), "other place");
 
-        assertThat(tree.victims("GET", PathTemplate.of("/v1/m"))).containsExactly("wide");
-        assertThat(tree.victims("GET", PathTemplate.of("/v1/**"))).isEmpty();
+        assertThat(tree.shadowed("GET", PathTemplate.of("/v1/m"))).containsExactly("wide");
+        assertThat(tree.shadowed("GET", PathTemplate.of("/v1/**"))).isEmpty();
     }
 
     private static @Nullable String target(PathTree.@Nullable Found<String> found) {

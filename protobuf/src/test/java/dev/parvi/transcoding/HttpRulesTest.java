@@ -60,17 +60,17 @@ class HttpRulesTest {
                     NoId            | the path "/v1/loans" of rpc NoId has no variable for the entity's id; add {id}, or set {id_variable: "..."} in the option (parvi.v1.entity)
                     LongId          | the path "/v1/{id=shelves/*}" of rpc LongId has an id of the form shelves/*, but ids cannot contain a slash; write {id}
                     NumericId       | the path of rpc NumericId puts the entity's id into parvi.transcoding.test.Numbered.id, which is not a single string; rename the field, or choose another variable with {id_variable: "..."} in the option (parvi.v1.entity)
-                    UnknownField    | the path "/v1/{id}/{raeder}" of rpc UnknownField has {raeder}, but Loan has no field raeder; known are book, due, notes, reader
-                    UnknownInside   | the path "/v1/{id}/{book.name}" of rpc UnknownInside has {book.name}, but Book has no field name; known are title
+                    UnknownField    | the path "/v1/{id}/{raeder}" of rpc UnknownField has {raeder}, but Loan has no field raeder; the fields are book, due, notes, reader
+                    UnknownInside   | the path "/v1/{id}/{book.name}" of rpc UnknownInside has {book.name}, but Book has no field name; the fields are title
                     ListInPath      | the path "/v1/{id}/{notes}" of rpc ListInPath has {notes}, but parvi.transcoding.test.Loan.notes is a list or a map; use a single number, string, bool, enum or bytes field
                     MessageInPath   | the path "/v1/{id}/{book}" of rpc MessageInPath has {book}, but parvi.transcoding.test.Loan.book is a message; use a single number, string, bool, enum or bytes field
                     InsideOfAText   | the path "/v1/{id}/{reader.name}" of rpc InsideOfAText has {reader.name}, but parvi.transcoding.test.Loan.reader has no fields; use a single number, string, bool, enum or bytes field
                     InsideOfATime   | the path "/v1/{id}/{due.seconds}" of rpc InsideOfATime has {due.seconds}, but parvi.transcoding.test.Loan.due has no fields in JSON; use a single number, string, bool, enum or bytes field
                     GetOnACommand   | the path "/v1/{id}" of rpc GetOnACommand is a GET, but the rpc is a command; write post, put, patch or delete, or mark the rpc NO_SIDE_EFFECTS if it changes nothing
                     DeleteWithABody | the path "/v1/{id}" of rpc DeleteWithABody is a DELETE, which has no body; remove the body, so that its fields become query parameters, or use post
-                    UnknownBody     | the path "/v1/{id}" of rpc UnknownBody has the body book.title, which is not a field of Loan; write "*" for all fields, or one of them; known are book, due, notes, reader
+                    UnknownBody     | the path "/v1/{id}" of rpc UnknownBody has the body book.title, which is not a field of Loan; write "*" for all fields, or one of them; the fields are book, due, notes, reader
                     BodyInPath      | the path "/v1/{id}/{book.title}" of rpc BodyInPath has book in the path and as body; use it once
-                    UnknownReply    | the path "/v1/{id}" of rpc UnknownReply has the response body reader, which is not a field of Receipt; known are book
+                    UnknownReply    | the path "/v1/{id}" of rpc UnknownReply has the response body reader, which is not a field of Receipt; the fields are book
                     """)
     void an_error_contains_the_rpc_the_path_and_a_remedy(String rpc, String fault) {
         var rules = HttpRules.of(rpc("Mistakes", rpc), "", false);

@@ -108,7 +108,7 @@ class PathPropertiesTest {
         var accepted = new ArrayList<PathTemplate>();
         for (var text : texts) {
             var template = PathTemplate.of(text);
-            if (tree.rival("GET", template) != null) continue;
+            if (tree.conflicting("GET", template) != null) continue;
             tree.add("GET", template, template);
             accepted.add(template);
         }

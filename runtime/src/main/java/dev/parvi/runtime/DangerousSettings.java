@@ -22,11 +22,11 @@ final class DangerousSettings {
             new Danger(
                     CLUSTER + "min-nr-of-members",
                     config -> config.getInt(CLUSTER + "min-nr-of-members") != 1,
-                    "must stay 1: with more, shards of a crashed oldest node may never be given out again"),
+                    "must stay 1: with more, shards of a crashed oldest node may never be allocated again"),
             new Danger(
                     "pekko.remote.artery.propagate-harmless-quarantine-events",
                     config -> config.getBoolean("pekko.remote.artery.propagate-harmless-quarantine-events"),
-                    "must be off: one sick node can take the whole cluster down"),
+                    "must be off: one unhealthy node can take the whole cluster down"),
             new Danger(
                     CLUSTER + "sharding.remember-entities",
                     config -> config.getBoolean(CLUSTER + "sharding.remember-entities"),
@@ -40,7 +40,7 @@ final class DangerousSettings {
                     CLUSTER + "distributed-data.durable.keys",
                     config -> !config.getList(CLUSTER + "distributed-data.durable.keys")
                             .isEmpty(),
-                    "must be empty: replicated data is no cache for entities, and a stale one outlives them"),
+                    "must be empty: durable replicated data would be stale after a restart"),
             new Danger(
                     "pekko.actor.allow-java-serialization",
                     config -> config.getBoolean("pekko.actor.allow-java-serialization"),
@@ -58,7 +58,7 @@ final class DangerousSettings {
             new Danger(
                     CLUSTER + "down-removal-margin",
                     config -> config.getString(CLUSTER + "down-removal-margin").equals("off"),
-                    "must be a time such as 1ms: off does not mean zero but as long as stable-after"),
+                    "must be a time such as 1ms: off means the value of stable-after, not zero"),
             new Danger(
                     CLUSTER + "run-coordinated-shutdown-when-down",
                     config -> !config.getBoolean(CLUSTER + "run-coordinated-shutdown-when-down"),
@@ -70,22 +70,22 @@ final class DangerousSettings {
             new Danger(
                     CLUSTER + "sharding.use-lease",
                     config -> !config.getString(CLUSTER + "sharding.use-lease").isEmpty(),
-                    "must be empty: leases per shard block hand-off, and the store fences already"),
+                    "must be empty: leases per shard block shard handoff, and the store already provides fencing"),
             new Danger(
                     CLUSTER + "singleton.use-lease",
                     config -> !config.getString(CLUSTER + "singleton.use-lease").isEmpty(),
-                    "must be empty: the store fences already, and a lost lease stops every shard"),
+                    "must be empty: the store already provides fencing, and a lost lease stops every shard"),
             new Danger(
                     "pekko.persistence.journal.plugin",
                     config -> !config.getString("pekko.persistence.journal.plugin")
                             .equals("parvi.journal"),
-                    "must be parvi.journal: other journals let two owners of an entity both acknowledge"),
+                    "must be parvi.journal: other journals let two owners of an entity both acknowledge commands"),
             new Danger(
                     "parvi.journal.replay-filter.mode",
                     config -> config.hasPath("parvi.journal.replay-filter.mode")
                             && !config.getString("parvi.journal.replay-filter.mode")
                                     .equals("fail"),
-                    "must be fail: every other mode drops acknowledged events in silence"),
+                    "must be fail: every other mode silently drops acknowledged events"),
             new Danger(
                     "parvi.node.failure.unstable-after",
                     config -> config.getDuration("parvi.node.failure.unstable-after")
@@ -100,7 +100,7 @@ final class DangerousSettings {
                                     .compareTo(config.getDuration("parvi.node.failure.heartbeat")
                                             .multipliedBy(3))
                             < 0,
-                    "must be at least three times parvi.node.failure.heartbeat: two late heartbeats are no crash"));
+                    "must be at least three times parvi.node.failure.heartbeat: two late heartbeats must not count as a crash"));
 
     private DangerousSettings() {}
 

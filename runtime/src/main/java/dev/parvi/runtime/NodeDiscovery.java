@@ -11,10 +11,10 @@ import org.apache.pekko.discovery.ServiceDiscovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
-import scala.concurrent.Future$;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
+import scala.concurrent.Future$;
 
 /** The discovery method {@code parvi}. Finds contact points as configured, or in the data folder if nothing is configured. */
 final class NodeDiscovery extends ServiceDiscovery {
@@ -79,7 +79,7 @@ final class NodeDiscovery extends ServiceDiscovery {
                         .orElse(target))
                 .toList();
         if (listed.getAndSet(targets.size()) != targets.size())
-            LOG.info("{} lists so many nodes: {}", list, targets.size());
+            LOG.info("Nodes listed by {}: {}", list, targets.size());
         return resolved(named.serviceName(), targets);
     }
 

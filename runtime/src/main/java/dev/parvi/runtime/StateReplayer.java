@@ -53,7 +53,7 @@ public final class StateReplayer {
      * @throws NotServing if the replay takes too long, or the store cannot respond
      * @throws DamagedRecord if an event is missing or differs from what was stored
      */
-    public Moment at(Entity<?, ?> entity, String id, String when) {
+    public StateAt at(Entity<?, ?> entity, String id, String when) {
         var head = join(store.head(entity.type().name() + "/" + id));
         var replayed = new Replay<>(entity, id);
         return when.matches("\\d{1,18}")
@@ -89,7 +89,7 @@ public final class StateReplayer {
      * @param principal the principal on whose behalf the rpc was called, or an empty string
      * @param state the initial state if the entity is deleted or has no events yet
      */
-    public record Moment(
+    public record StateAt(
             long revision, @Nullable Instant time, String method, String principal, Message state, boolean isDeleted) {}
 
     /** Replays the history of one entity. */
@@ -105,7 +105,7 @@ public final class StateReplayer {
         }
 
         /** Replays up to a revision, or up to the last event that is not after a time. */
-        Moment to(long revision, @Nullable Instant time) {
+        StateAt to(long revision, @Nullable Instant time) {
             var timeMax = time == null ? SnapshotRange.ALL.timeMax() : time;
             // Only the last event contains its time and its cause,
             // so a snapshot before this event is preferred to one after it.
@@ -127,12 +127,12 @@ public final class StateReplayer {
                             && Instant.ofEpochMilli(event.getTimeMillis()).isAfter(time))
                         throw removed(stored.revision() - 1);
                     if (time != null
-                            && Instant.ofEpochMilli(event.getTimeMillis()).isAfter(time)) return moment();
+                            && Instant.ofEpochMilli(event.getTimeMillis()).isAfter(time)) return stateAt();
                     pipeline.replay(event, stored.revision());
                     last = event;
                 }
             }
-            return moment();
+            return stateAt();
         }
 
         private IllegalArgumentException removed(long revision) {
@@ -153,9 +153,9 @@ public final class StateReplayer {
             return snapshot.isPresent();
         }
 
-        private Moment moment() {
+        private StateAt stateAt() {
             var time = last.getTimeMillis() == 0 ? null : Instant.ofEpochMilli(last.getTimeMillis());
-            return new Moment(
+            return new StateAt(
                     pipeline.revision(),
                     time,
                     last.getMethod(),

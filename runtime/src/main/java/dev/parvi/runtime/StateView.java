@@ -11,7 +11,7 @@ import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
 import dev.parvi.entity.JsonCheck;
 import dev.parvi.http.streams.PublicView;
-import dev.parvi.runtime.StateReplayer.Moment;
+import dev.parvi.runtime.StateReplayer.StateAt;
 import dev.parvi.runtime.management.Json;
 import java.util.Base64;
 import java.util.HashSet;
@@ -41,7 +41,7 @@ public final class StateView {
     }
 
     /** Returns a moment as the fields of a JSON object, with the changes since an earlier moment if there is one. */
-    public static Json.Fields fields(Moment at, @Nullable Moment since) {
+    public static Json.Fields fields(StateAt at, @Nullable StateAt since) {
         return json -> {
             json.writeNumberField("revision", at.revision());
             if (at.time() != null) json.writeStringField("time", at.time().toString());

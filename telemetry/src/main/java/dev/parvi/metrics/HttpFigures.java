@@ -8,12 +8,12 @@ import java.util.TreeMap;
  * The load of the HTTP server.
  *
  * @param requests all open requests, with those that wait for an entity to move
- * @param atWork the running requests
- * @param limit the current maximum of {@code atWork}
+ * @param running the running requests
+ * @param limit the current maximum of {@code running}
  * @param refused rejected requests and closed connections since the start, by reason
  */
 public record HttpFigures(
-        long connections, long requests, long atWork, long queued, long limit, Map<String, Long> refused) {
+        long connections, long requests, long running, long queued, long limit, Map<String, Long> refused) {
 
     /** Returns the values by their names in {@code GET /status}. */
     public SortedMap<String, Long> toMap() {
@@ -21,7 +21,7 @@ public record HttpFigures(
         map.putAll(Map.of(
                 "connections", connections,
                 "requests", requests,
-                "requests-at-work", atWork,
+                "requests-at-work", running,
                 "requests-queued", queued,
                 "requests-limit", limit));
         return map;

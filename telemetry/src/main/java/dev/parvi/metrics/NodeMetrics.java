@@ -67,7 +67,7 @@ public final class NodeMetrics {
 
     private void show(HttpFigures http) {
         CONNECTIONS.update(http.connections());
-        REQUESTS_AT_WORK.update(http.atWork());
+        REQUESTS_AT_WORK.update(http.running());
         REQUESTS_QUEUED.update(http.queued());
         REQUESTS_LIMIT.update(http.limit());
         http.refused()

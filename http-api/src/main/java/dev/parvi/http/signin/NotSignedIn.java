@@ -25,15 +25,15 @@ public final class NotSignedIn extends RuntimeException {
         /** The node cannot verify the token now, because the identity provider does not answer. A retry can succeed. */
         UNVERIFIABLE("The token cannot be verified at the moment.");
 
-        private final String words;
+        private final String message;
 
-        Reason(String words) {
-            this.words = words;
+        Reason(String message) {
+            this.message = message;
         }
 
         /** Returns a sentence for clients. */
-        public String words() {
-            return words;
+        public String message() {
+            return message;
         }
     }
 }

@@ -176,7 +176,7 @@ class AdmissionTest {
         assertThat(settled.getCount()).isZero();
         assertThat(most.get()).isBetween(1, 8);
         assertThat(admission.load().requests()).isZero();
-        assertThat(admission.load().atWork()).isZero();
+        assertThat(admission.load().running()).isZero();
     }
 
     private static void pass(Permit permit, AtomicInteger inside, AtomicInteger most, CountDownLatch settled) {

@@ -3,10 +3,11 @@
  *
  * <p>The reserved entity {@code .schema} has the schema of each entity type that was ever served from the store: the declarations of all
  * releases together, since events of all of them remain. A starting node compares its own declaration with it. A dangerous change only
- * matters if a stored event has the changed field, so these events are searched, for a limited time.
+ * matters if a stored event has the changed field, so these events are searched. The search has a time limit only at the start of a node, for
+ * events of a release that recorded no schemas.
  *
  * <p>During a rolling update, and after a rollback, a node of the earlier release may start again. It is recognised by the digest of its
- * declaration. What it merely lacks is then no obstacle: entities with events that it does not know answer with an error there.
+ * declaration. Events that it does not declare do not prevent its start: their entities return an error on that node.
  */
 @NullMarked
 package dev.parvi.persistence.schema;

@@ -123,7 +123,7 @@ public final class Verification {
                 report(extent.entity(), revision, "carries an outcome of revision " + outcome.getRevision());
             var earlier = revisionsByKey.put(key, revision);
             if (earlier != null) report(extent.entity(), revision, "has the idempotency key of revision " + earlier);
-            if (looksUpKeys && !key.startsWith(EntityCommand.MADE_KEY_PREFIX)) toLookUp.put(key, revision);
+            if (looksUpKeys && !key.startsWith(EntityCommand.GENERATED_KEY_PREFIX)) toLookUp.put(key, revision);
         }
 
         private void lookUp(String key, long revision) {

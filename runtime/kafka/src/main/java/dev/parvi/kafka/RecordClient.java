@@ -51,7 +51,7 @@ record RecordClient(
     /** Keys belong to an entity, so only further commands to the same one need a number. A key that the handler has chosen stays. */
     private EntityCommand withKey(EntityCommand command) {
         var own = command.idempotencyKey();
-        if (!own.isEmpty() && !own.startsWith(EntityCommand.MADE_KEY_PREFIX)) return command;
+        if (!own.isEmpty() && !own.startsWith(EntityCommand.GENERATED_KEY_PREFIX)) return command;
         var number = sentTo.merge(command.type() + "/" + command.id(), 1, Integer::sum);
         return command.withKey(number == 1 ? key : key + "/" + number, false);
     }

@@ -79,11 +79,11 @@ final class OperatorGuard {
         } catch (CompletionException failure) {
             if (!(failure.getCause() instanceof NotSignedIn refused)) throw failure;
             throw refused.reason() == NotSignedIn.Reason.UNVERIFIABLE
-                    ? new Refused(503, "not-serving", refused.reason().words(), "", Principal.ANONYMOUS)
+                    ? new Refused(503, "not-serving", refused.reason().message(), "", Principal.ANONYMOUS)
                     : new Refused(
                             401,
                             "unauthenticated",
-                            refused.reason().words(),
+                            refused.reason().message(),
                             "Bearer error=\"invalid_token\"",
                             Principal.ANONYMOUS);
         }

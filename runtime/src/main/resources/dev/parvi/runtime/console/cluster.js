@@ -122,7 +122,7 @@ function memberChanges(before, after) {
     if (was && was.isOldest !== node.isOldest && node.isOldest) entries.push({ node, text: `${node.name} is the coordinator now` });
   }
   for (const node of before.nodes.values())
-    if (!after.nodes.has(node.address)) entries.push({ node, text: `${node.name} is no member any more` });
+    if (!after.nodes.has(node.address)) entries.push({ node, text: `${node.name} is no longer a member` });
   return entries;
 }
 

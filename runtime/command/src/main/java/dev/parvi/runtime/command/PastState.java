@@ -9,7 +9,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.runtime.NodeSettings;
 import dev.parvi.runtime.StartFailure;
 import dev.parvi.runtime.StateReplayer;
-import dev.parvi.runtime.StateReplayer.Moment;
+import dev.parvi.runtime.StateReplayer.StateAt;
 import dev.parvi.runtime.StateView;
 import dev.parvi.runtime.management.Json;
 import java.io.PrintWriter;
@@ -42,18 +42,18 @@ final class PastState {
      * @param at null for the current state
      */
     void print(@Nullable String at, @Nullable String since, boolean json, PrintWriter out) {
-        var moment = moment(at == null ? StateReplayer.NOW : at);
-        var before = since == null ? null : moment(since);
+        var stateAt = stateAt(at == null ? StateReplayer.NOW : at);
+        var before = since == null ? null : stateAt(since);
         if (json) {
-            out.println(Json.object(StateView.fields(moment, before)));
+            out.println(Json.object(StateView.fields(stateAt, before)));
             return;
         }
-        out.println(headline(moment));
-        if (before == null) out.println(StateView.of(moment.state()));
-        else printChanges(before, moment, out);
+        out.println(headline(stateAt));
+        if (before == null) out.println(StateView.of(stateAt.state()));
+        else printChanges(before, stateAt, out);
     }
 
-    private Moment moment(String when) {
+    private StateAt stateAt(String when) {
         try {
             return machine.at(entity, id, when);
         } catch (IllegalArgumentException wrong) {
@@ -66,13 +66,13 @@ final class PastState {
         }
     }
 
-    private String headline(Moment moment) {
-        var cause = moment.time() == null ? "" : ", since " + moment.time() + " by " + moment.method();
-        return name + " at revision " + moment.revision() + cause + (moment.isDeleted() ? ": deleted" : "");
+    private String headline(StateAt stateAt) {
+        var cause = stateAt.time() == null ? "" : ", since " + stateAt.time() + " by " + stateAt.method();
+        return name + " at revision " + stateAt.revision() + cause + (stateAt.isDeleted() ? ": deleted" : "");
     }
 
-    private static void printChanges(Moment before, Moment moment, PrintWriter out) {
-        var changes = StateView.changes(before.state(), moment.state());
+    private static void printChanges(StateAt before, StateAt stateAt, PrintWriter out) {
+        var changes = StateView.changes(before.state(), stateAt.state());
         out.println(
                 changes.isEmpty()
                         ? "No visible field has changed since revision " + before.revision() + "."

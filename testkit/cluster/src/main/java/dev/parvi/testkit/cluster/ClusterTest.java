@@ -46,6 +46,6 @@ public @interface ClusterTest {
      */
     boolean inOneJvm() default false;
 
-    /** Additional settings of each node, such as {@code parvi.entity.passivate-after=5s}. */
+    /** Additional settings of each node, such as {@code parvi.sharding.passivate-after=5s}. */
     String[] settings() default {};
 }

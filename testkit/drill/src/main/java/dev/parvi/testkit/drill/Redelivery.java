@@ -82,7 +82,7 @@ final class Redelivery implements EventContext {
 
     private static boolean hasOwnKey(EntityCommand command) {
         return !command.idempotencyKey().isEmpty()
-                && !command.idempotencyKey().startsWith(EntityCommand.MADE_KEY_PREFIX);
+                && !command.idempotencyKey().startsWith(EntityCommand.GENERATED_KEY_PREFIX);
     }
 
     private static CommandOutcome completed(Message reply, OutcomeRecord stored) {
