@@ -107,6 +107,7 @@
     <openapi.generator.version>7.17.0</openapi.generator.version>
     <jakarta.annotation.version>3.0.0</jakarta.annotation.version>
     <archunit.version>1.4.1</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <scalatest.runner.version>0.2.0</scalatest.runner.version>
 
     <error.prone.version>2.42.0</error.prone.version>
@@ -271,6 +272,7 @@
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version></dependency>
       <dependency><groupId>co.helmethair</groupId><artifactId>scalatest-junit-runner</artifactId><version>${scalatest.runner.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

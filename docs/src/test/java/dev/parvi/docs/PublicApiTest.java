@@ -3,86 +3,74 @@ package dev.parvi.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.config.Options;
+import japicmp.output.stdout.StdoutOutputGenerator;
 import java.io.IOException;
-import java.lang.reflect.Executable;
-import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/**
- * Compares the public packages with {@code public-api.txt}, which lists what the last release offered, a type or member a line. Each run
- * writes the current list to {@code target/public-api.txt}: a release copies it.
- */
+/** Compares the public classes with those of the last release, using japicmp. CONTRIBUTING.md describes how to renew the baseline. */
 class PublicApiTest {
-    private static final Set<String> PACKAGES =
-            Set.of("dev.parvi.entity", "dev.parvi.client", "dev.parvi.testkit", "dev.parvi.testkit.cluster");
+    private static final Path RELEASED = Path.of("src", "test", "resources", "public-api.jar");
+    private static final Path CURRENT = Path.of("target", "public-api.jar");
 
-    /** Not every JDK writes these, and callers do not depend on them. */
-    private static final Pattern IRRELEVANT = Pattern.compile("\\b(?:non-sealed|sealed|synchronized) ");
+    /** The builds of users run the generator, and their generated code links against the options. */
+    private static final Pattern PUBLIC = Pattern.compile("dev\\.parvi\\.((entity|client|testkit|testkit\\.cluster)\\.\\w+"
+            + "|runtime\\.command\\.Parvi|protobuf\\.(EntityGenerator|OptionsProto))(\\$.+)?");
 
-    private final List<String> released = Files.readAllLines(Path.of("src", "test", "resources", "public-api.txt"));
-
-    PublicApiTest() throws IOException {}
-
-    @Test
-    void the_released_api_still_exists() throws IOException {
-        var current = signatures();
-        Files.write(Path.of("target", "public-api.txt"), current);
-        assertThat(current).as("public types and members").containsAll(released);
+    @BeforeAll
+    static void packCurrentClasses() throws IOException {
+        pack(new ClassFileImporter().importPackages("dev.parvi"), CURRENT);
     }
 
     @Test
-    void implementations_of_released_types_need_no_new_method() {
-        var needed = types().filter(type -> !type.isAnnotation() && !type.isSealed())
-                .filter(type -> released.contains(signature(type.toGenericString())))
-                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-                .filter(method -> Modifier.isAbstract(method.getModifiers()) && isOffered(method.getModifiers()))
-                .map(method -> signature(method.toGenericString()));
-        assertThat(needed).as("abstract methods").isNotEmpty().isSubsetOf(released);
+    void the_api_is_source_and_binary_compatible_with_the_last_release() {
+        assertThat(breaks(RELEASED, CURRENT)).isEmpty();
     }
 
-    private static List<String> signatures() {
-        return types().flatMap(PublicApiTest::signatures).sorted().toList();
+    @Test
+    void removed_classes_are_detected() throws IOException {
+        var broken = Path.of("target", "broken-api.jar");
+        pack(new ClassFileImporter().importPackages("dev.parvi.client"), broken);
+        assertThat(breaks(RELEASED, broken)).containsPattern("REMOVED CLASS: .* dev.parvi.entity.Entity ");
     }
 
-    private static Stream<Class<?>> types() {
-        return new ClassFileImporter()
-                .importPackages(PACKAGES).stream()
-                        .filter(type -> PACKAGES.contains(type.getPackageName()))
-                        .<Class<?>>map(JavaClass::reflect)
-                        .filter(PublicApiTest::isOffered);
+    /** Returns japicmp's report of the incompatible classes, or an empty string. */
+    private static String breaks(Path before, Path after) {
+        var options = Options.newDefault();
+        options.setOutputOnlyModifications(true);
+        var classes = new ArrayList<>(new JarArchiveComparator(JarArchiveComparatorOptions.of(options))
+                .compare(new JApiCmpArchive(before.toFile(), "before"), new JApiCmpArchive(after.toFile(), "after")));
+        classes.removeIf(type -> type.isSourceCompatible() && type.isBinaryCompatible());
+        return classes.isEmpty() ? "" : new StdoutOutputGenerator(options, classes).generate();
     }
 
-    private static Stream<String> signatures(Class<?> type) {
-        var fields = Stream.of(type.getDeclaredFields())
-                .filter(field -> isOffered(field.getModifiers()))
-                .map(field -> field.toGenericString());
-        var executables = Stream.<Executable[]>of(type.getDeclaredConstructors(), type.getDeclaredMethods())
-                .flatMap(Arrays::stream)
-                .filter(member -> isOffered(member.getModifiers()) && !member.isSynthetic())
-                .map(member -> member.toGenericString());
-        return Stream.of(Stream.of(type.toGenericString()), fields, executables)
-                .flatMap(each -> each)
-                .map(PublicApiTest::signature);
+    private static void pack(Iterable<JavaClass> classes, Path file) throws IOException {
+        try (var jar = new JarOutputStream(Files.newOutputStream(file))) {
+            for (var type : classes) {
+                if (!PUBLIC.matcher(type.getName()).matches() || !isVisible(type)) continue;
+                jar.putNextEntry(new JarEntry(type.getName().replace('.', '/') + ".class"));
+                try (var bytes = type.getSource().orElseThrow().getUri().toURL().openStream()) {
+                    bytes.transferTo(jar);
+                }
+            }
+        }
     }
 
-    private static String signature(String text) {
-        return IRRELEVANT.matcher(text).replaceAll("");
-    }
-
-    private static boolean isOffered(Class<?> type) {
-        var outer = type.getEnclosingClass();
-        return isOffered(type.getModifiers()) && !type.isAnonymousClass() && (outer == null || isOffered(outer));
-    }
-
-    private static boolean isOffered(int modifiers) {
-        return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
+    private static boolean isVisible(JavaClass type) {
+        var modifiers = type.getModifiers();
+        return (modifiers.contains(JavaModifier.PUBLIC) || modifiers.contains(JavaModifier.PROTECTED))
+                && type.getEnclosingClass().map(PublicApiTest::isVisible).orElse(true);
     }
 }
