@@ -34,7 +34,7 @@ final class WatchedFailureIT {
             cluster.nodes().get(1).kill();
 
             var log = page.getByRole(AriaRole.LOG);
-            assertThat(log).containsText("node-2 is no member any more");
+            assertThat(log).containsText("node-2 is no longer a member");
             assertThat(log).containsText(Pattern.compile("shards? of account: without an owner, left by node-2"));
             // A shard moves when one of its entities gets a request.
             deposit(asked);

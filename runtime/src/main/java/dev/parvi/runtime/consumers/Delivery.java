@@ -186,7 +186,7 @@ final class Delivery implements EventContext {
     /** Returns the command with this key, unless the consumer has chosen one. */
     private EntityCommand withKey(EntityCommand command, String made) {
         var isOwn = !command.idempotencyKey().isEmpty()
-                && !command.idempotencyKey().startsWith(EntityCommand.MADE_KEY_PREFIX);
+                && !command.idempotencyKey().startsWith(EntityCommand.GENERATED_KEY_PREFIX);
         return isOwn ? command : command.withKey(made, false);
     }
 
