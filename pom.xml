@@ -138,9 +138,6 @@
     <jdk.args/>
     <!-- An unchanged jar gets a new date too: ./parvi compares it with the sources to see whether Maven has built everything. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
-    <!-- A failed test runs once more and is listed under Flakes, because shared machines stall. Modules that keep data safe set 0: a command
-         that was lost once in two runs was lost. -->
-    <test.reruns>1</test.reruns>
     <!-- Tests with this tag are left out: a shorter one stands for each. Empty runs them all. -->
     <test.without>long</test.without>
     <!-- Warnings do not fail the build, and looking for them takes longer than all else that the compiler does. Empty shows them. -->
@@ -339,7 +336,6 @@
           <configuration>
             <argLine>${test.jvm.args} ${jdk.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
             <excludedGroups>${test.without}</excludedGroups>
             <includes>
               <include>**/*Test.java</include>
@@ -355,7 +351,6 @@
           <configuration>
             <argLine>${test.jvm.args} ${jdk.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
             <excludedGroups>${test.without}</excludedGroups>
             <includes>
               <include>**/*IT.java</include>

@@ -12,10 +12,6 @@
   <name>Parvi: entity</name>
   <description>The programming model and the command pipeline. No Pekko, no I/O.</description>
 
-  <properties>
-    <test.reruns>0</test.reruns>
-  </properties>
-
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-protobuf</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>

@@ -12,10 +12,6 @@
   <name>Parvi: multi-jvm-tests</name>
   <description>Failure scenarios with many JVMs, measured evidence, fuzzing.</description>
 
-  <properties>
-    <test.reruns>0</test.reruns>
-  </properties>
-
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-command</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId></dependency>

@@ -12,10 +12,6 @@
   <name>Parvi: persistence</name>
   <description>The event store contract, the SQLite store, Pekko's plugins, export and import.</description>
 
-  <properties>
-    <test.reruns>0</test.reruns>
-  </properties>
-
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-telemetry</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId></dependency>

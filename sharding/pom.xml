@@ -12,10 +12,6 @@
   <name>Parvi: sharding</name>
   <description>Entity actors, routing, allocation of shards, diagnosis.</description>
 
-  <properties>
-    <test.reruns>0</test.reruns>
-  </properties>
-
   <dependencies>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-sharding_${scala.binary}</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId></dependency>

@@ -12,10 +12,6 @@
   <name>Parvi: persistence/cassandra</name>
   <description>The event store in Cassandra, and the import of Pekko journals.</description>
 
-  <properties>
-    <test.reruns>0</test.reruns>
-  </properties>
-
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence</artifactId></dependency>
     <dependency><groupId>org.apache.cassandra</groupId><artifactId>java-driver-core</artifactId></dependency>

@@ -12,10 +12,6 @@
   <name>Parvi: persistence/postgres</name>
   <description>The event store in PostgreSQL.</description>
 
-  <properties>
-    <test.reruns>0</test.reruns>
-  </properties>
-
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence</artifactId></dependency>

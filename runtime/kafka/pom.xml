@@ -12,10 +12,6 @@
   <name>Parvi: kafka</name>
   <description>Events to Kafka, and commands from Kafka.</description>
 
-  <properties>
-    <test.reruns>0</test.reruns>
-  </properties>
-
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-http-api</artifactId></dependency>

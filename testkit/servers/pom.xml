@@ -12,10 +12,6 @@
   <name>Parvi: testkit/servers</name>
   <description>Real Cassandra, PostgreSQL and Kafka servers for tests, and a JUnit extension.</description>
 
-  <properties>
-    <test.reruns>0</test.reruns>
-  </properties>
-
   <dependencies>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>compile</scope><optional>true</optional></dependency>

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.testkit.CallingThreadDispatcher;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,7 +61,9 @@ class EntityActorTest {
 
     private Config config() {
         return ConfigFactory.parseString("pekko.persistence.snapshot-store.local.dir = \"" + snapshots
-                        + "\"\nparvi.sharding { snapshot-every = 3, slow-after = 1m }")
+                        + "\"\nparvi.sharding { snapshot-every = 3, slow-after = 1m }\n"
+                        // Another thread could still write a snapshot while the folder is being deleted.
+                        + "pekko.persistence.snapshot-store.local.stream-dispatcher = " + CallingThreadDispatcher.Id())
                 .withFallback(ConfigFactory.parseResources("application-test.conf"))
                 .withFallback(ConfigFactory.defaultReference())
                 .resolve();
