@@ -14,6 +14,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteConnection;
+import org.sqlite.SQLiteOpenMode;
 
 /**
  * The file of a store, and the configuration of its connections.
@@ -25,7 +27,6 @@ final class SqliteFile {
     static final String SCHEME = "sqlite:";
     private static final int READER_CACHE_KIB = 2_048;
     private static final int WRITER_CACHE_KIB = 16_384;
-
     private static final Logger LOG = LoggerFactory.getLogger(SqliteFile.class);
     private static final Set<String> NETWORK_FILE_SYSTEMS =
             Set.of("nfs", "nfs4", "cifs", "smb3", "smbfs", "9p", "afs", "ceph", "fuse.sshfs", "fuse.glusterfs");
@@ -135,11 +136,16 @@ final class SqliteFile {
     private Connection open(long busyMillis) throws SQLException {
         var config = new SQLiteConfig();
         config.setGetGeneratedKeys(false);
+        // The driver synchronizes all calls of a connection itself.
+        config.setOpenMode(SQLiteOpenMode.NOMUTEX);
         config.setBusyTimeout((int) Math.min(busyMillis, Integer.MAX_VALUE));
         // The driver interprets the part after a question mark in a plain path as options, so the path is passed as a
         // URI.
         var connection = config.createConnection("jdbc:sqlite:" + path.toUri());
         try {
+            // The driver would try to begin and commit a transaction after each statement. SQLite itself still commits
+            // every statement outside of BEGIN and COMMIT.
+            connection.unwrap(SQLiteConnection.class).getConnectionConfig().setAutoCommit(false);
             execute(connection, "PRAGMA synchronous = FULL");
             execute(connection, "PRAGMA fullfsync = 1");
             execute(connection, "PRAGMA checkpoint_fullfsync = 1");

@@ -14,17 +14,6 @@ final class SqliteReads extends SqlReads implements AutoCloseable {
     /** The maximum number of events that one page of the feed examines, so that a reader with a narrow filter does not block others. */
     static final int FEED_ROWS_MAX = 10_000;
 
-    private static final Dialect DIALECT = new Dialect(
-            "SELECT number, (SELECT max(revision) FROM event WHERE entity = number), deleted FROM entity WHERE id = ?",
-            "SELECT revision, writer, record, checksum FROM event INDEXED BY event_key"
-                    + " WHERE entity = (SELECT number FROM entity WHERE id = ?)"
-                    + " AND key_hash IN (?, ?) ORDER BY revision DESC",
-            // Entities that only have a snapshot have no head and are left out.
-            "SELECT id, head, deleted FROM (SELECT id, deleted,"
-                    + " (SELECT max(revision) FROM event WHERE entity = number) AS head FROM entity WHERE id > ?"
-                    + " AND id >= ? AND id < ?) WHERE head IS NOT NULL ORDER BY id LIMIT ?",
-            "(SELECT max(revision) FROM event WHERE event.entity = number)");
-
     private final SqliteFile file;
     private final FeedTail tail;
     private final Connection connection;
@@ -40,7 +29,7 @@ final class SqliteReads extends SqlReads implements AutoCloseable {
 
     private SqliteReads(SqliteFile file, FeedTail tail, Connection connection, boolean verifySnapshots)
             throws SQLException {
-        super(file, connection, verifySnapshots, DIALECT);
+        super(file, connection, verifySnapshots, dialect(connection));
         this.file = file;
         this.tail = tail;
         this.connection = connection;
@@ -52,6 +41,17 @@ final class SqliteReads extends SqlReads implements AutoCloseable {
         findTypes = connection.prepareStatement("SELECT substr(id, 1, instr(id, '/')), max(position), count(*)"
                 + " FROM (SELECT position, entity FROM event WHERE position >= ? AND position < ? ORDER BY position"
                 + " LIMIT " + (FeedTail.EVENTS_MAX + 1) + ") CROSS JOIN entity ON number = entity GROUP BY 1");
+    }
+
+    private static Dialect dialect(Connection connection) throws SQLException {
+        return new Dialect(
+                "SELECT number, (SELECT max(revision) FROM event WHERE entity = number), deleted FROM entity WHERE id = ?",
+                SqliteKeys.query(connection),
+                // Entities that only have a snapshot have no head and are left out.
+                "SELECT id, head, deleted FROM (SELECT id, deleted,"
+                        + " (SELECT max(revision) FROM event WHERE entity = number) AS head FROM entity WHERE id > ?"
+                        + " AND id >= ? AND id < ?) WHERE head IS NOT NULL ORDER BY id LIMIT ?",
+                "(SELECT max(revision) FROM event WHERE event.entity = number)");
     }
 
     @Override

@@ -9,10 +9,17 @@ import java.sql.SQLException;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Migrates the file to the schema of this release: runs the numbered scripts in order, in one transaction. */
 final class SqliteSchema {
-    static final int VERSION = 3;
+    static final int VERSION = 4;
+
+    /** The last version that running nodes of earlier releases can use. A file keeps it while other processes have the file open. */
+    static final int SHARED_VERSION = 3;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SqliteSchema.class);
     private static final int APPLICATION_ID = 0x50617276;
     /**
      * Older releases can lose committed pages if one connection makes a checkpoint while another commits (sqlite.org/wal.html#walresetbug).
@@ -28,21 +35,38 @@ final class SqliteSchema {
         this.file = file;
     }
 
-    /** Several processes may call this at once: the first one migrates, the others wait. */
-    void migrate() {
+    /** Returns the version that the file has afterwards. Several processes may call this at once: the first one migrates, the others wait. */
+    int migrate() {
         try (var connection = file.openFirst()) {
             requireSafe(ask(connection, "SELECT sqlite_version()"));
             useLog(connection);
-            SqliteFile.execute(connection, "BEGIN IMMEDIATE");
-            try {
-                migrate(connection);
-                SqliteFile.execute(connection, "COMMIT");
-            } catch (SQLException | RuntimeException failure) {
-                SqliteFile.execute(connection, "ROLLBACK");
-                throw failure;
-            }
+            var version = migrate(connection, SHARED_VERSION);
+            return version == VERSION ? version : migrateIfAlone(connection);
         } catch (SQLException failure) {
             throw new UnusableStore(SqliteFailure.of(failure).of(file, failure), failure);
+        }
+    }
+
+    /** Returns whether the file has the table of {@link SqliteKeys}. */
+    static boolean batchesKeys(Connection connection) throws SQLException {
+        return storedVersion(connection) > SHARED_VERSION;
+    }
+
+    /** Each connection to a file with a write-ahead log holds a shared lock until it is closed, which prevents the exclusive one. */
+    private int migrateIfAlone(Connection connection) throws SQLException {
+        SqliteFile.execute(connection, "PRAGMA busy_timeout = 0");
+        SqliteFile.execute(connection, "PRAGMA locking_mode = EXCLUSIVE");
+        try {
+            return migrate(connection, VERSION);
+        } catch (SQLException failure) {
+            var kind = SqliteFailure.of(failure);
+            if (kind != SqliteFailure.BUSY && kind != SqliteFailure.FULL) throw failure;
+            LOG.info(
+                    "{} keeps schema version {} until a later start, because {}",
+                    file,
+                    SHARED_VERSION,
+                    kind == SqliteFailure.BUSY ? "another process uses it" : "the disk is too full");
+            return SHARED_VERSION;
         }
     }
 
@@ -69,25 +93,37 @@ final class SqliteSchema {
         }
     }
 
-    private void migrate(Connection connection) throws SQLException {
+    /** A new file gets the newest version. After a failure, closing the connection rolls the transaction back. */
+    private int migrate(Connection connection, int wanted) throws SQLException {
+        SqliteFile.execute(connection, "BEGIN IMMEDIATE");
         var version = version(connection);
         if (version > VERSION)
             throw new UnusableStore(file + " has schema version " + version + ", but this release supports up to "
                     + VERSION + ": use the release that wrote it, or a newer one");
-        if (version == VERSION) return;
-        for (var next = version + 1; next <= VERSION; next++) {
-            for (var statement : END_OF_STATEMENT.splitAsStream(script(next)).toList())
-                SqliteFile.execute(connection, statement);
-        }
+        var target = version == 0 ? VERSION : Math.max(version, wanted);
+        if (version > 0 && version < target) LOG.info("{}: migrating to schema version {}", file, target);
+        for (var next = version + 1; next <= target; next++) apply(connection, next);
+        SqliteFile.execute(connection, "COMMIT");
+        return target;
+    }
+
+    /** Migrates from the previous version to this one. */
+    static void apply(Connection connection, int version) throws SQLException {
+        for (var statement : END_OF_STATEMENT.splitAsStream(script(version)).toList())
+            SqliteFile.execute(connection, statement);
         SqliteFile.execute(connection, "PRAGMA application_id = " + APPLICATION_ID);
         SqliteFile.execute(
-                connection, "INSERT OR REPLACE INTO meta(name, value) VALUES ('schema-version', '" + VERSION + "')");
+                connection, "INSERT OR REPLACE INTO meta(name, value) VALUES ('schema-version', '" + version + "')");
     }
 
     private int version(Connection connection) throws SQLException {
         if (ask(connection, "SELECT count(*) FROM sqlite_master").equals("0")) return 0;
         if (!ask(connection, "PRAGMA application_id").equals(String.valueOf(APPLICATION_ID)))
             throw new UnusableStore(file + " is a SQLite database of another program");
+        return storedVersion(connection);
+    }
+
+    private static int storedVersion(Connection connection) throws SQLException {
         return Integer.parseInt(ask(connection, "SELECT value FROM meta WHERE name = 'schema-version'"));
     }
 

@@ -205,11 +205,11 @@ final class SqliteStore extends SqlStore<SqliteReads> {
             return SqliteStore.open(SqliteFile.pathOf(settings.store()), settings);
         }
 
-        /** Opening the file migrates it. */
         @Override
         public String migrate(PersistenceSettings settings, Config config) {
-            open(settings, config).close();
-            return SqliteFile.pathOf(settings.store()) + " has schema version " + SqliteSchema.VERSION;
+            var file = new SqliteFile(SqliteFile.pathOf(settings.store()), settings);
+            file.createFolder();
+            return file + " has schema version " + new SqliteSchema(file).migrate();
         }
     }
 

@@ -32,6 +32,7 @@ final class SqliteTables {
     private final PreparedStatement deleteSnapshots;
     private final SqlTimers timers;
     private final SqliteLists lists;
+    private final @Nullable SqliteKeys keys;
     private long seenDataVersion = -1;
     private boolean wrote;
 
@@ -56,6 +57,7 @@ final class SqliteTables {
                 "DELETE FROM snapshot WHERE entity = ?" + " AND revision BETWEEN ? AND ? AND time BETWEEN ? AND ?");
         timers = new SqlTimers(connection);
         lists = new SqliteLists(connection);
+        keys = SqliteKeys.of(connection);
     }
 
     /** Clears the cached heads if another connection has written since the last transaction. */
@@ -87,6 +89,7 @@ final class SqliteTables {
             return isStored(row, append) ? new Appended(append.lastRevision()) : new Fenced(row.head);
         number(append.entity(), row);
         for (var n = 0; n < keyHashes.length; n++) addEvent(row, append, n, keyHashes[n]);
+        if (keys != null) keys.onAppended(row.number, append);
         row.head = append.lastRevision();
         var entries = append.entries();
         if (entries != null) lists.replace(row.number, entries);
@@ -106,6 +109,7 @@ final class SqliteTables {
         var last = Math.min(revision, row.head);
         if (last <= row.deleted) return;
         wrote = true;
+        if (keys != null) keys.deleteTo(row.number, last);
         deleteEvents.setLong(1, row.number);
         deleteEvents.setLong(2, Math.min(last, row.head - 1));
         deleteEvents.executeUpdate();
@@ -150,9 +154,12 @@ final class SqliteTables {
         if (known != null) return known;
         findEntity.setString(1, entity);
         try (var rows = findEntity.executeQuery()) {
-            var row = rows.next()
-                    ? new Heads.Row(entity, rows.getLong(1), rows.getLong(2), rows.getLong(3))
-                    : new Heads.Row(entity, 0, 0, 0);
+            var row = new Heads.Row(entity);
+            if (rows.next()) {
+                row.number = rows.getLong(1);
+                row.deleted = rows.getLong(2);
+                row.head = rows.getLong(3);
+            }
             heads.remember(entity, row);
             return row;
         }
@@ -211,7 +218,8 @@ final class SqliteTables {
      * the file. Discarded with the connection after a rollback.
      */
     private static final class Heads {
-        private static final int ENTITIES_MAX = 32_768;
+        /** About a fiftieth of the heap. */
+        private static final long ENTITIES_MAX = Runtime.getRuntime().maxMemory() / 8_192;
 
         private Map<String, Row> rows = empty();
 
@@ -246,11 +254,8 @@ final class SqliteTables {
             long deleted;
             long head;
 
-            Row(String entity, long number, long deleted, long head) {
+            Row(String entity) {
                 this.entityBytes = RecordChecksum.entityBytes(entity);
-                this.number = number;
-                this.deleted = deleted;
-                this.head = head;
             }
         }
     }

@@ -12,7 +12,7 @@
  * SQLite's write lock at its start, and the writer clears its cached heads as soon as another connection has written.
  *
  * <p>An event that contains the outcome of a command is stored with a hash of the idempotency key, so that the outcome can be found as long
- * as the event exists: {@code EventStoreExtension.outcomes()}.
+ * as the event exists: {@code EventStoreExtension.outcomes()}. {@code SqliteKeys} indexes these hashes in batches.
  *
  * <p>Stores for clusters are in separate modules and are found through {@link EventStore.Provider}. They share {@link StoreCounters},
  * {@link RecordChecksum} and the conformance suite in this module's tests. The SQL stores have their reads in common: {@link SqlStore}, with

@@ -59,8 +59,8 @@ final class WritingProcesses {
     }
 
     /**
-     * Verifies that every acknowledged revision exists once with the right bytes and was acknowledged to only one writer, and that the
-     * entries in indexes are those of the last event. Returns the number of revisions.
+     * Verifies that every acknowledged revision exists once with the right bytes and was acknowledged to only one writer, that keys are
+     * found, and that the entries in indexes are those of the last event. Returns the number of revisions.
      */
     int verify() throws IOException, SQLException {
         var acknowledged = acknowledged();
@@ -102,6 +102,11 @@ final class WritingProcesses {
                             entity + " " + event.revision(),
                             String.valueOf(event.record().hashCode()));
                 if (events.isEmpty()) continue;
+                // A sample: the step has no common divisor with the size of a batch of keys.
+                for (var n = events.size() - 1; n >= 0; n -= 7)
+                    assertThat(client.find(entity, events.get(n).record().toStringUtf8()))
+                            .as("the key of an event of %s", entity)
+                            .containsExactly(events.get(n).revision());
                 assertThat(StoreClient.get(store.lists().orElseThrow().of(entity)))
                         .as("entries of %s", entity)
                         .isEqualTo(WritingProcess.entries(
