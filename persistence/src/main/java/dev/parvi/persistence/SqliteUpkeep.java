@@ -25,11 +25,14 @@ final class SqliteUpkeep implements Runnable {
     /** If the log exceeds its limit by this factor, it is truncated even if writers must wait for readers. */
     private static final int HARD_LIMIT = 4;
 
-    /**
-     * SQLite syncs the file only at the end of a pass during which nothing was committed. Each pass copies what was committed during the one
-     * before, so a later one is short enough. The sync takes most of the time, and without these passes it would happen while writers wait.
-     */
-    private static final int PASSES = 5;
+    /** This much of the log is copied and synced in a few milliseconds. */
+    private static final long SMALL_BYTES = 1 << 20;
+
+    /** Long enough to copy {@link #SMALL_BYTES}. */
+    private static final Duration WRITER_PAUSE = Duration.ofMillis(3);
+
+    /** Limits the attempts to catch up with a fast writer. */
+    private static final int PASSES_MAX = 5;
 
     private static final int CLOSED_AGAIN = 3;
 
@@ -119,17 +122,31 @@ final class SqliteUpkeep implements Runnable {
         var commits = counters.commits();
         if (commits == seenCommits || checkpoint("NOOP").logBytes() < walBytesMax / 2) return;
         seenCommits = commits;
-        var copied = -1L;
-        for (var pass = 0; pass < PASSES; pass++) {
-            var before = copied;
-            var now = checkpoint("PASSIVE");
-            copied = now.copiedBytes();
-            // While a transaction is open, a pass may copy nothing although the log has more.
-            if (copied == before && copied == now.logBytes()) break;
-        }
+        syncMostPages();
         var restart = writer.between(() -> checkpoint("RESTART"));
         if (!restart.busy()) cutBeyond = HARD_LIMIT * walBytesMax;
         else if (restart.logBytes() > cutBeyond) cut(restart.logBytes());
+    }
+
+    /**
+     * Syncs the file while the writer continues, which takes far longer than copying the pages. SQLite syncs only if nothing was committed while
+     * it copied. The writer therefore pauses while the last few pages are copied, but not until the sync has ended.
+     */
+    private void syncMostPages() throws SQLException {
+        var synced = 0L;
+        for (var pass = 0; pass < PASSES_MAX && copyMostPages(synced) - synced > SMALL_BYTES; pass++)
+            synced = writer.pausing(WRITER_PAUSE, () -> checkpoint("PASSIVE")).copiedBytes();
+    }
+
+    /** Returns how much of the log is in the file. Each pass copies what was committed during the previous one. */
+    private long copyMostPages(long copiedBefore) throws SQLException {
+        var copied = copiedBefore;
+        for (var pass = 0; pass < PASSES_MAX; pass++) {
+            var before = copied;
+            copied = checkpoint("PASSIVE").copiedBytes();
+            if (copied - before <= SMALL_BYTES) break;
+        }
+        return copied;
     }
 
     /** Waits for a reader that blocks the log, and so delays all writers. Not repeated before the log has doubled. */

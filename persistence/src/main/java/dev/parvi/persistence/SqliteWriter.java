@@ -6,6 +6,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +27,7 @@ final class SqliteWriter implements Runnable {
     private final ReentrantLock transaction = new ReentrantLock(true);
 
     private @Nullable SqliteConnection connection;
+    private @Nullable Pause pause;
     private @Nullable SqliteFailure lastWarning;
     private long lastWarningAt;
     private volatile @Nullable String failure;
@@ -43,6 +46,7 @@ final class SqliteWriter implements Runnable {
     public void run() {
         for (var group = queue.take(); !group.isEmpty(); group = queue.take()) {
             transaction.lock();
+            awaitPause();
             busySince = System.nanoTime();
             try {
                 write(group);
@@ -66,6 +70,27 @@ final class SqliteWriter implements Runnable {
         } finally {
             transaction.unlock();
         }
+    }
+
+    /** Starts an action between two transactions. The next one waits for its end, but not for longer than the limit. */
+    <T> T pausing(Duration limit, Work<T> work) throws SQLException {
+        var ended = new CountDownLatch(1);
+        between(() -> pause = new Pause(ended, System.nanoTime() + limit.toNanos()));
+        try {
+            return work.run();
+        } finally {
+            ended.countDown();
+        }
+    }
+
+    private void awaitPause() {
+        if (pause == null) return;
+        try {
+            var unused = pause.ended.await(pause.endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException early) {
+            // A shorter pause is harmless.
+        }
+        pause = null;
     }
 
     Optional<String> failure() {
@@ -174,6 +199,8 @@ final class SqliteWriter implements Runnable {
     interface Work<T> {
         T run() throws SQLException;
     }
+
+    private record Pause(CountDownLatch ended, long endNanos) {}
 
     /** The result of one transaction. */
     private static final class Attempt {

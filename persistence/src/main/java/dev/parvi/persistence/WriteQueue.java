@@ -14,6 +14,12 @@ final class WriteQueue {
     /** Gathering ends if no task arrives during this fraction of the maximum wait. */
     private static final int STALLS_A_WAIT = 6;
 
+    /** Waiting saves one sync at best, and the disk is idle meanwhile. So gathering lasts at most this fraction of a transaction. */
+    private static final int WAITS_A_TRANSACTION = 4;
+
+    /** The timers of the operating system are too coarse for shorter waits. */
+    private static final long WAIT_MIN_NANOS = 200_000;
+
     private final PersistenceSettings settings;
     private final GroupPacing pacing;
     private final ReentrantLock lock = new ReentrantLock();
@@ -24,6 +30,8 @@ final class WriteQueue {
     private long unansweredBytes;
     private boolean closed;
     private boolean arrivalsStopped;
+    private long takenNanos;
+    private long transactionNanos;
 
     WriteQueue(PersistenceSettings settings) {
         this.settings = settings;
@@ -59,6 +67,7 @@ final class WriteQueue {
             wakeAt = Integer.MAX_VALUE;
             var group = new ArrayList<Task<?>>(Math.min(waiting.size(), settings.groupMax()));
             while (!waiting.isEmpty() && group.size() < settings.groupMax()) group.add(waiting.removeFirst());
+            takenNanos = System.nanoTime();
             return group;
         } finally {
             lock.unlock();
@@ -69,6 +78,7 @@ final class WriteQueue {
     void done(List<Task<?>> group) {
         lock.lock();
         try {
+            transactionNanos = System.nanoTime() - takenNanos;
             unanswered -= group.size();
             for (var task : group) unansweredBytes -= task.sizeBytes;
             pacing.committed(group.size(), arrivalsStopped, waiting.size());
@@ -98,14 +108,15 @@ final class WriteQueue {
     }
 
     private void gather() {
-        arrivalsStopped = false;
         wakeAt = pacing.target();
         var longest = settings.groupWaitMax().toNanos();
-        var end = System.nanoTime() + longest;
+        var worthwhile = transactionNanos / WAITS_A_TRANSACTION;
+        arrivalsStopped = worthwhile < WAIT_MIN_NANOS;
+        var end = System.nanoTime() + Math.min(longest, worthwhile);
         try {
             while (waiting.size() < wakeAt && !closed && !arrivalsStopped) {
                 var before = waiting.size();
-                var left = enoughWaiting.awaitNanos(longest / STALLS_A_WAIT);
+                var left = enoughWaiting.awaitNanos(Math.min(longest / STALLS_A_WAIT, end - System.nanoTime()));
                 arrivalsStopped = (left <= 0 && waiting.size() == before) || System.nanoTime() >= end;
             }
         } catch (InterruptedException unexpected) {
