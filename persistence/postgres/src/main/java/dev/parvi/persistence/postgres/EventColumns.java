@@ -52,17 +52,17 @@ final class EventColumns {
     }
 
     /**
-     * Sets the six arrays as parameters of a statement.
+     * Sets the six arrays as parameters of a statement. The driver sends typed arrays in binary form, and others as text.
      *
      * @param first the number of the first parameter
      * @param entityType the type of the first array
      */
     void bind(Connection connection, PreparedStatement statement, int first, String entityType) throws SQLException {
         statement.setArray(first, connection.createArrayOf(entityType, entities.toArray()));
-        statement.setArray(first + 1, connection.createArrayOf("int8", revisions.toArray()));
-        statement.setArray(first + 2, connection.createArrayOf("text", writers.toArray()));
+        statement.setArray(first + 1, connection.createArrayOf("int8", revisions.toArray(Long[]::new)));
+        statement.setArray(first + 2, connection.createArrayOf("text", writers.toArray(String[]::new)));
         statement.setArray(first + 3, connection.createArrayOf("bytea", records.toArray(new byte[0][])));
-        statement.setArray(first + 4, connection.createArrayOf("int8", checksums.toArray()));
-        statement.setArray(first + 5, connection.createArrayOf("int8", keyHashes.toArray()));
+        statement.setArray(first + 4, connection.createArrayOf("int8", checksums.toArray(Long[]::new)));
+        statement.setArray(first + 5, connection.createArrayOf("int8", keyHashes.toArray(new Long[0])));
     }
 }

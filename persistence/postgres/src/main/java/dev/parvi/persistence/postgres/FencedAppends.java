@@ -91,11 +91,11 @@ final class FencedAppends {
 
     /** Returns the entities whose events were stored. The statement is also the transaction. */
     private Set<String> store() throws SQLException {
-        store.setArray(1, connection.createArrayOf("text", moving.toArray()));
-        store.setArray(2, connection.createArrayOf("int8", before.toArray()));
+        store.setArray(1, connection.createArrayOf("text", moving.toArray(String[]::new)));
+        store.setArray(2, connection.createArrayOf("int8", before.toArray(Long[]::new)));
         store.setArray(
                 3,
-                connection.createArrayOf("int8", moving.stream().map(heads::get).toArray()));
+                connection.createArrayOf("int8", moving.stream().map(heads::get).toArray(Long[]::new)));
         events.bind(connection, store, 4, "text");
         connection.setAutoCommit(true);
         try (var rows = store.executeQuery()) {

@@ -35,7 +35,7 @@ record PostgresSettings(
                 read(config, "password", Config::getString),
                 read(config, "password-file", Config::getString),
                 read(config, "schema", Config::getString),
-                read(config, "writers", Config::getInt),
+                read(config, "writers", PostgresSettings::writers),
                 read(config, "readers", Config::getInt),
                 read(config, "connect-timeout", Config::getDuration),
                 read(config, "statement-timeout", Config::getDuration),
@@ -50,6 +50,12 @@ record PostgresSettings(
                 + passwordFile + ", schema=" + schema + ", writers=" + writers + ", readers=" + readers
                 + ", connectTimeout=" + connectTimeout + ", statementTimeout=" + statementTimeout + ", outcomeTimeout="
                 + outcomeTimeout + ", allowUnsafeServer=" + allowUnsafeServer + "]";
+    }
+
+    /** Two processors cannot keep two writers busy, whose transactions would only be half as large. */
+    private static int writers(Config config, String path) {
+        if (!config.getString(path).equals("auto")) return config.getInt(path);
+        return Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1;
     }
 
     private static <T> T read(Config config, String key, Getter<T> getter) {

@@ -5,9 +5,9 @@
  * rows of all its entities in a fixed order, compares the heads, and stores the events together with the new heads.
  *
  * <p>A write takes this path: {@code PostgresStore} adds a {@code WriteTask} to the bounded {@code WriteLanes}. An entity always uses the
- * same lane, and each lane has one {@code PostgresWriter} with one connection. The writer takes the waiting tasks and stores them in three
- * round trips, independent of their number: lock and read, write, commit. Reads use separate threads and connections ({@code
- * PostgresReader}).
+ * same lane, and each lane has one {@code PostgresWriter} with one connection. The writer takes the waiting tasks and stores them in one
+ * round trip if all are appends to existing entities ({@code FencedAppends}), and otherwise in three: lock and read, write, commit. Reads use
+ * separate threads and connections ({@code PostgresReader}).
  *
  * <p>If the answer to a commit was lost, the writer repeats the group on a new connection. The locks make it wait for the old transaction.
  * It then recognises what that transaction stored by writer and bytes, and stores the rest. A query for the status of the transaction id

@@ -20,7 +20,7 @@ final class PostgresSettingsTest {
                         "",
                         "",
                         "parvi",
-                        2,
+                        Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1,
                         4,
                         Duration.ofSeconds(2),
                         Duration.ofSeconds(5),

@@ -55,6 +55,7 @@ final class Stores {
                 "store = \"" + url + "\"",
                 "postgres.password = " + PostgresServer.PASSWORD,
                 "postgres.schema = " + schema,
+                "postgres.writers = 2",
                 "postgres.connect-timeout = 20s",
                 "postgres.statement-timeout = 30s",
                 "auto-migrate = on"));
