@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * A set of idempotency keys that may also contain others: a Bloom filter (Bloom 1970). It grows in layers, each with twice the size of the
- * one before (Almeida and others 2007, "Scalable Bloom filters"). About one of a hundred other keys seems to be contained in each layer, and
- * more if all layers together have more than 25,000 keys.
+ * one before (Almeida and others 2007, "Scalable Bloom filters"). About one of 250 other keys seems to be contained in each layer, and
+ * more if all layers together have more than 18,000 keys.
  *
  * <p>Snapshots contain the layers, so the positions of a key must never change.
  */
@@ -52,10 +52,10 @@ final class KeyFilter {
         return true;
     }
 
-    /** With a third of the bits set, one of 81 other keys seems to be contained. */
+    /** With a quarter of the bits set, one of 256 other keys seems to be contained. */
     private boolean isFull() {
         var last = layers.size() - 1;
-        return layers.get(last).cardinality() > (FIRST_BITS << last) / 3;
+        return layers.get(last).cardinality() > (FIRST_BITS << last) / 4;
     }
 
     /** Both halves of the hash determine all positions (Kirsch and Mitzenmacher 2006). */

@@ -34,8 +34,8 @@ class KeyFilterTest {
     @Test
     void few_other_keys_seem_to_be_contained() {
         assertThat(containedOthers(new KeyFilter())).isZero();
-        assertThat(containedOthers(withKeys(200))).isLessThan(2_000);
-        assertThat(containedOthers(withKeys(25_000))).isLessThan(10_000);
+        assertThat(containedOthers(withKeys(200))).isLessThan(1_000);
+        assertThat(containedOthers(withKeys(25_000))).isLessThan(6_000);
         assertThat(containedOthers(withKeys(50_000))).isLessThan(50_000);
     }
 

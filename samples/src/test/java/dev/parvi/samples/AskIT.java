@@ -69,7 +69,7 @@ final class AskIT {
                 .startsWith("account/al ice is in memory on node (" + node.managementUrl() + "), at revision 2.")
                 .containsPattern("shard +\\d+ of 128, by the hash of its id; on node \\(http")
                 .containsPattern("stored +revision 2; no snapshot")
-                .containsPattern("outcomes +2 of at most 8 kept for retries, the oldest for \\d+ s")
+                .containsPattern("outcomes +2 of at most 4 kept for retries, the oldest for \\d+ s")
                 .containsPattern("(?m)^  \\d\\d:\\d\\d:\\d\\d\\.\\d{3}  Deposit +ok( +\\d+\\.\\d{3} s){4}$")
                 .contains("No problems found.");
     }

@@ -8,16 +8,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Holds the requests of this node to entities that have no reply yet. */
+/**
+ * Holds the requests of this node to entities that have no reply yet. One periodic sweep ends the late ones. A cancelled timer would stay in
+ * Pekko's timer wheel until it is due, and prolong each pause of the garbage collector.
+ */
 final class Attempts {
-    private static final long NO_LIMIT = Long.MAX_VALUE / 2;
-
     private final Map<CompletableFuture<CommandOutcome>, Open> open = new ConcurrentHashMap<>();
-
-    /** Registers a request that has its own timer. */
-    CompletableFuture<CommandOutcome> begin(EntityCommand command) {
-        return begin(command, System.nanoTime() + NO_LIMIT);
-    }
 
     /**
      * Registers a request that {@link #endLate} ends if it has no reply in time.
@@ -40,19 +36,24 @@ final class Attempts {
      * need, and get the same outcome.
      */
     void endAll(String reason) {
-        open.forEach((answer, attempt) -> end(answer, attempt.without(reason)));
+        open.forEach((answer, attempt) -> end(answer, unanswered(attempt.command(), reason)));
     }
 
     /** Ends the requests whose deadline has passed. */
     void endLate(long nowNanos) {
         open.forEach((answer, attempt) -> {
-            if (nowNanos - attempt.endNanos() > 0) end(answer, attempt.without("the entity did not answer in time"));
+            if (nowNanos - attempt.endNanos() > 0) end(answer, late(attempt.command()));
         });
     }
 
-    private record Open(EntityCommand command, long endNanos) {
-        CommandOutcome without(String reason) {
-            return command.method().isQuery() ? new NotServing(reason) : new OutcomeUnknown(reason);
-        }
+    /** Returns the outcome of a request that has timed out. */
+    static CommandOutcome late(EntityCommand command) {
+        return unanswered(command, command.type() + "/" + command.id() + " did not answer in time");
     }
+
+    private static CommandOutcome unanswered(EntityCommand command, String reason) {
+        return command.method().isQuery() ? new NotServing(reason) : new OutcomeUnknown(reason);
+    }
+
+    private record Open(EntityCommand command, long endNanos) {}
 }

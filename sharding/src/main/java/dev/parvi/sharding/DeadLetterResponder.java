@@ -127,7 +127,10 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
 
     private void tell(Object message, ActorRef asker) {
         if (message instanceof EntityCommand command) asker.tell(reply(command, MOVES), getSelf());
-        if (message instanceof TimedCommand delivered) asker.tell(reply(delivered.command(), MOVES), getSelf());
+        if (message instanceof TimedCommand delivered) {
+            if (delivered.caller() != null) delivered.caller().accept(MOVES);
+            else asker.tell(reply(delivered.command(), MOVES), getSelf());
+        }
         if (message instanceof HeadWatch watch)
             asker.tell(new HeadWatch.Reply(watch.type(), watch.id(), watch.beyond()), getSelf());
     }

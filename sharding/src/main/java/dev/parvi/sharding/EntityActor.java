@@ -63,13 +63,12 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private final IndexedEvents indexed;
     private final Procedure<Object> onEventStored = event -> onEventStored();
     private final RecoveryProgress recovered;
-    private final LiveEntity life;
+    private final LiveEntity live;
     private @Nullable String quarantined;
     private End end = End.FAILED;
     private boolean isStopping;
     private boolean hasNoSnapshot;
     private long snapshotRevision;
-    private long storedRevision;
 
     private EntityActor(Entity<S, E> entity, NodeEntities node) {
         this.node = node;
@@ -80,7 +79,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         this.indexed = new IndexedEvents(entity.type());
         this.recovered = new RecoveryProgress(pipeline);
         this.quarantined = node.quarantine().reason(persistenceId);
-        this.life = node.onStarted(type, persistenceId, getSelf());
+        this.live = node.onStarted(type, persistenceId, getSelf());
     }
 
     /** The actor's name is the URL-encoded entity id, as sharding names it. */
@@ -112,7 +111,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     @Override
     public void postStop() {
-        node.onStopped(type, end, life);
+        node.onStopped(type, end, live);
         var lost = new OutcomeUnknown("the entity stopped before the command was stored");
         answers.abandon(pending -> send(pending, lost));
         removal.abandon(this::sendNotPurged);
@@ -155,21 +154,20 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     private void onSnapshot(SnapshotOffer offer) {
         snapshotRevision = offer.metadata().sequenceNr();
-        life.onRestored(snapshotRevision);
+        live.onRestored(snapshotRevision);
         recovered.step(() -> pipeline.restore((SnapshotRecord) offer.snapshot()));
     }
 
     private void onRecovered() {
-        storedRevision = pipeline.revision();
         var unreadable = recovered.unreadable();
         if (unreadable != null) quarantine(recovered.reason(), unreadable);
-        var nanos = life.onRead(quarantined != null);
-        showState();
+        var nanos = live.onRead(quarantined != null);
+        publish(pipeline.revision());
         if (quarantined == null) node.onRecovered(type, nanos);
         else getContext().setReceiveTimeout(node.settings().quarantineRetry());
         if (quarantined != null) return;
         if (pipeline.isDeleted()) remove();
-        else if (storedRevision - snapshotRevision >= node.settings().snapshotEvery()) save(pipeline.snapshot());
+        else if (live.storedRevision() - snapshotRevision >= node.settings().snapshotEvery()) save(pipeline.snapshot());
     }
 
     /**
@@ -218,7 +216,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private void onDelivered(TimedCommand delivered) {
         var command = delivered.command();
         var pending = new PendingCommand(getSender(), delivered, persistenceId, System.nanoTime());
-        life.onTaken(pending.times());
+        live.onTaken(pending.times());
         if (!command.id().equals(id) || !command.type().name().equals(type)) {
             log.error("{} was asked for {}/{}: routing is broken", persistenceId, command.type(), command.id());
             send(pending, new NotServing("the command reached another entity"));
@@ -299,10 +297,10 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void confirm() {
-        confirmations.onStored(storedRevision, this::deliver);
+        confirmations.onStored(live.storedRevision(), this::deliver);
         if (!answers.isEmpty() || !confirmations.isOutdated()) return;
-        log.warn("{} stops at revision {}, because another node has changed it", persistenceId, storedRevision);
-        life.onLeaving();
+        log.warn("{} stops at revision {}, because another node has changed it", persistenceId, live.storedRevision());
+        live.onLeaving();
         getContext().stop(getSelf());
     }
 
@@ -349,25 +347,24 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void onEventStored() {
-        storedRevision++;
-        showState();
-        if (pipeline.isDeleted() && storedRevision == pipeline.revision()) remove();
+        publish(live.storedRevision() + 1);
+        if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) remove();
         answers.onEventStored(this::onAnswerable);
         confirm();
-        watchers.onStored(storedRevision, this::sendHead);
+        watchers.onStored(live.storedRevision(), this::sendHead);
     }
 
-    private void showState() {
-        life.onStored(storedRevision, pipeline.version(), pipeline.outcomesCount(), pipeline.oldestOutcomeMillis());
+    private void publish(long stored) {
+        live.onStored(stored, pipeline.version(), pipeline.outcomesCount(), pipeline.oldestOutcomeMillis());
     }
 
     private void onWatch(HeadWatch watch) {
-        if (isStopping || watch.beyond() < storedRevision) sendHead(getSender());
+        if (isStopping || watch.beyond() < live.storedRevision()) sendHead(getSender());
         else watchers.add(getSender(), watch, System.currentTimeMillis());
     }
 
     private void sendHead(ActorRef to) {
-        to.tell(new HeadWatch.Reply(type, id, storedRevision), getSelf());
+        to.tell(new HeadWatch.Reply(type, id, live.storedRevision()), getSelf());
     }
 
     private void onUnreadable(UnreadableCommand command) {
@@ -398,8 +395,10 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void send(PendingCommand pending, CommandOutcome outcome) {
-        send(pending.from(), pending.method(), outcome);
-        node.onAnswered(pending, life, outcome, System.nanoTime());
+        var caller = pending.caller();
+        if (caller != null) caller.accept(outcome);
+        else send(pending.from(), pending.method(), outcome);
+        node.onAnswered(pending, live, outcome, System.nanoTime());
     }
 
     private void send(ActorRef to, String method, CommandOutcome outcome) {
@@ -409,7 +408,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     // Deletion of the history before a tombstone
 
     private void remove() {
-        if (removal.begins()) deleteMessages(storedRevision - 1);
+        if (removal.begins()) deleteMessages(live.storedRevision() - 1);
     }
 
     private void onEventsRemoved() {
@@ -447,7 +446,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     public void onPersistFailure(Throwable cause, Object event, long revision) {
         node.onUnstored(persistenceId, cause);
         end = End.FAILED;
-        life.onLeaving();
+        live.onLeaving();
         log.warn("{} stops, revision {} was not stored: {}", persistenceId, revision, cause.toString());
         if (cause instanceof Rejection rejection) answers.abandonFirst(pending -> send(pending, rejection));
         answers.abandon(pending -> send(pending, StoreFailures.toOutcome(cause)));
@@ -480,7 +479,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         // The parent shard stops idle entities. Another actor stops entities that move to another node.
         end = getSender().equals(getContext().getParent()) ? End.PASSIVATED : End.MOVED;
         isStopping = true;
-        life.onLeaving();
+        live.onLeaving();
         refuseLookUps();
         if (answers.isEmpty()) getContext().stop(getSelf());
     }

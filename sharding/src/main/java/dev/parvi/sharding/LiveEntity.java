@@ -25,7 +25,7 @@ final class LiveEntity {
     private volatile long throughShardNanos = startedNanos;
     private long recoveryNanos;
     private long restoredRevision;
-    private long revision;
+    private volatile long revision;
     private boolean isAnswering;
     private @Nullable Version<?, ?> version;
     private int outcomes;
@@ -41,6 +41,11 @@ final class LiveEntity {
         return name;
     }
 
+    /** Returns the revision of the last stored event. */
+    long storedRevision() {
+        return revision;
+    }
+
     ActorRef actor() {
         return actor;
     }
@@ -52,8 +57,13 @@ final class LiveEntity {
     boolean isDirect(long nowNanos, long throughShardEveryNanos) {
         if (phase != Phase.LIVE) return false;
         if (nowNanos - throughShardNanos < throughShardEveryNanos) return true;
-        throughShardNanos = nowNanos;
+        onThroughShard(nowNanos);
         return false;
+    }
+
+    /** Records that a message passes the shard. */
+    void onThroughShard(long nowNanos) {
+        throughShardNanos = nowNanos;
     }
 
     /** Records that recovery started from a snapshot. */

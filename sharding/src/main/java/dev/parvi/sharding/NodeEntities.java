@@ -4,7 +4,6 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.metrics.EntityMetrics;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,13 +15,14 @@ import org.slf4j.Logger;
 /** Holds what the entity actors of one node share, such as settings, quarantine and counters. */
 final class NodeEntities {
     /**
-     * The longest interval between two messages to an entity through its shard. The shard knows the time of the last use of an entity with
-     * this precision.
+     * A shard knows the last use of an entity only from the messages that pass it. It needs one within this fraction of the idle time, and
+     * before this fraction of all entities in memory has been replaced.
      */
-    private static final Duration THROUGH_SHARD_EVERY = Duration.ofSeconds(5);
+    private static final int THROUGH_SHARD_FRACTION = 4;
 
     private final ShardingSettings settings;
     private final long throughShardEveryNanos;
+    private final long nanosPerRecovery;
     private final CommandPipeline.Archive archive;
     private final OwnershipDoubt doubt;
     private final Quarantine quarantine;
@@ -39,7 +39,8 @@ final class NodeEntities {
 
     NodeEntities(ShardingSettings settings, CommandPipeline.Archive archive, OwnershipDoubt doubt) {
         this.settings = settings;
-        this.throughShardEveryNanos = Math.min(settings.passivateAfter().toNanos() / 4, THROUGH_SHARD_EVERY.toNanos());
+        this.throughShardEveryNanos = settings.passivateAfter().toNanos() / THROUGH_SHARD_FRACTION;
+        this.nanosPerRecovery = settings.passivateAfter().toNanos() / settings.liveEntitiesMax();
         this.archive = archive;
         this.doubt = doubt;
         this.running = new RunningCode(this::metrics, settings.slowAfter());
@@ -82,12 +83,19 @@ final class NodeEntities {
     @Nullable
     LiveEntity direct(EntityCommand command, long nowNanos) {
         var name = EntityActor.persistenceId(command.type().name(), command.id());
-        return live.direct(name, nowNanos, throughShardEveryNanos);
+        return live.direct(name, ageClock(nowNanos), throughShardEveryNanos);
+    }
+
+    /** Returns a time that also advances with each recovery, because both bring an unused entity closer to its removal from memory. */
+    private long ageClock(long nowNanos) {
+        return nowNanos + recovered.sum() * nanosPerRecovery;
     }
 
     LiveEntity onStarted(String type, String entity, ActorRef actor) {
         metrics(type).onStarted();
-        return live.begin(entity, actor);
+        var started = live.begin(entity, actor);
+        started.onThroughShard(ageClock(System.nanoTime()));
+        return started;
     }
 
     void onStopped(String type, EntityMetrics.End end, LiveEntity entity) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ final class PendingCommand {
             .toArray(String[]::new);
 
     private final ActorRef from;
+    private final @Nullable Consumer<CommandOutcome> caller;
     private final String entity;
     private final EntityCommand command;
     private final CommandTimes times;
@@ -37,6 +39,7 @@ final class PendingCommand {
     /** @param entity the persistence id */
     PendingCommand(ActorRef from, TimedCommand delivered, String entity, long takenNanos) {
         this.from = from;
+        this.caller = delivered.caller();
         this.entity = entity;
         this.command = delivered.command();
         this.times = new CommandTimes(entity, method(), command.trace(), delivered.atNanos(), takenNanos);
@@ -44,6 +47,12 @@ final class PendingCommand {
 
     ActorRef from() {
         return from;
+    }
+
+    /** Returns the receiver of the outcome of a direct call, or null if the outcome is sent to {@link #from}. */
+    @Nullable
+    Consumer<CommandOutcome> caller() {
+        return caller;
     }
 
     EntityCommand command() {

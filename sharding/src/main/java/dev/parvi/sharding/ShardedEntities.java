@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
@@ -31,7 +32,6 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardRegion;
-import org.apache.pekko.pattern.AskTimeoutException;
 import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
@@ -47,6 +47,7 @@ public final class ShardedEntities implements EntityClient {
     private static final Duration COUNT_MAX = Duration.ofSeconds(5);
 
     private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
+    private static final Duration SWEEP_EVERY = Duration.ofMillis(50);
 
     private final ActorSystem system;
     private final ShardingSettings settings;
@@ -90,9 +91,11 @@ public final class ShardedEntities implements EntityClient {
                         () -> {
                             doubt.onRunning();
                             node.running().report(System.nanoTime());
-                            attempts.endLate(System.nanoTime());
                         },
                         system.dispatcher());
+        system.scheduler()
+                .scheduleWithFixedDelay(
+                        SWEEP_EVERY, SWEEP_EVERY, () -> attempts.endLate(System.nanoTime()), system.dispatcher());
         system.actorOf(DeadLetterResponder.props(attempts));
         return new ShardedEntities(system, node, regions, attempts);
     }
@@ -140,33 +143,33 @@ public final class ShardedEntities implements EntityClient {
         var left = Duration.between(Instant.now(), command.deadline());
         if (left.isNegative() || left.isZero()) return notServing("the deadline passed before the command was sent");
         var timeout = left.compareTo(settings.attemptTimeout()) < 0 ? left : settings.attemptTimeout();
-        var answer = attempts.begin(command);
-        send(command, region, entity, System.nanoTime() + timeout.toNanos(), answer);
+        var now = System.nanoTime();
+        var endNanos = now + timeout.toNanos();
+        var answer = attempts.begin(command, endNanos);
+        if (entity == null) {
+            send(command, region, endNanos, answer);
+            return answer;
+        }
+        // Not on the thread of the entity that replies: the callbacks of the caller may take long.
+        Consumer<CommandOutcome> caller = outcome -> system.dispatcher().execute(() -> {
+            if (outcome != DeadLetterResponder.MOVES) attempts.end(answer, outcome);
+            else if (!answer.isDone()) send(command, region, endNanos, answer);
+        });
+        entity.actor().tell(new TimedCommand(command, now, caller), ActorRef.noSender());
         return answer;
     }
 
-    private void send(
-            EntityCommand command,
-            ActorRef region,
-            @Nullable LiveEntity entity,
-            long endNanos,
-            CompletableFuture<CommandOutcome> answer) {
-        var now = System.nanoTime();
-        var timeout = Math.max(0, endNanos - now) / 1_000_000 + 1;
-        var asked = entity == null
-                ? Patterns.ask(region, command, timeout)
-                : Patterns.ask(entity.actor(), new TimedCommand(command, now), timeout);
-        asked.onComplete(
-                result -> {
-                    var outcome = outcome(command, result);
-                    if (entity != null && (outcome == DeadLetterResponder.MOVES || isGone(result, endNanos)))
-                        send(command, region, null, endNanos, answer);
-                    else if (outcome == DeadLetterResponder.REPLY_TOO_LONG) readOutcome(command, answer);
-                    else attempts.end(answer, outcome);
-                    return Done.done();
-                },
-                // Not on the thread of the entity that replies: the callbacks of the caller may take long.
-                system.dispatcher());
+    private void send(EntityCommand command, ActorRef region, long endNanos, CompletableFuture<CommandOutcome> answer) {
+        var timeoutMillis = Math.max(0, endNanos - System.nanoTime()) / 1_000_000 + 1;
+        Patterns.ask(region, command, timeoutMillis)
+                .onComplete(
+                        result -> {
+                            var outcome = outcome(command, result);
+                            if (outcome == DeadLetterResponder.REPLY_TOO_LONG) readOutcome(command, answer);
+                            else attempts.end(answer, outcome);
+                            return Done.done();
+                        },
+                        system.dispatcher());
     }
 
     /** Reads the outcome from the store, because the reply is too long to be sent between nodes. */
@@ -179,16 +182,6 @@ public final class ShardedEntities implements EntityClient {
                         failure == null && found.isPresent()
                                 ? CommandPipeline.recorded(command, found.get())
                                 : DeadLetterResponder.REPLY_TOO_LONG));
-    }
-
-    /**
-     * Returns whether the ask failed before its timeout. Pekko fails it at once, and delivers nothing, if the actor is known to have
-     * stopped.
-     */
-    private static boolean isGone(Try<Object> result, long endNanos) {
-        return result.isFailure()
-                && result.failed().get() instanceof AskTimeoutException
-                && System.nanoTime() - endNanos < 0;
     }
 
     /**
@@ -268,18 +261,12 @@ public final class ShardedEntities implements EntityClient {
     }
 
     private static CommandOutcome outcome(EntityCommand command, Try<Object> result) {
-        if (result.isFailure()) return noAnswer(command, result.failed().get());
+        if (result.isFailure()) return Attempts.late(command);
         var reply = (EntityReply) result.get();
         if (reply.id().equals(command.id())
                 && reply.type().equals(command.type().name())) return reply.outcome();
         return new OutcomeUnknown("asked " + command.type() + "/" + command.id() + ", but " + reply.type() + "/"
                 + reply.id() + " answered");
-    }
-
-    private static CommandOutcome noAnswer(EntityCommand command, @Nullable Throwable cause) {
-        var reason = command.type() + "/" + command.id() + " did not answer in time";
-        if (command.method().isQuery()) return cause == null ? new NotServing(reason) : new NotServing(reason, cause);
-        return cause == null ? new OutcomeUnknown(reason) : new OutcomeUnknown(reason, cause);
     }
 
     /** Provides the diagnostic data of this node. */

@@ -16,7 +16,7 @@
  * thread before it starts; and slow code gets at most a tenth of the time of these threads.
  *
  * <p><b>Direct calls.</b> A command passes three queues: those of the region, the shard and the entity. An entity that is in memory on the
- * same node is called directly instead. One message every few seconds still goes through the shard, because a shard stops entities that
+ * same node is called directly instead. An occasional message still goes through the shard, because a shard stops entities that
  * seem idle. If the entity has just stopped, the message is returned and sent through the shard. Commands of callers that do not wait for a
  * reply may overtake each other. {@code LocalQueries} answers queries from the last stored state in a separate task: in the task of the
  * HTTP server, a query that never ends would block its connection.

@@ -11,6 +11,7 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
@@ -68,6 +69,12 @@ class DeadLetterResponderTest {
 
         gone.tell(PendingCommands.delivered(command("a", "Add", 1, "k")), asker.getRef());
         requireNotServing();
+
+        var direct = new CompletableFuture<CommandOutcome>();
+        gone.tell(
+                new TimedCommand(command("a", "Add", 1, "k"), System.nanoTime(), direct::complete),
+                ActorRef.noSender());
+        assertThat(direct).succeedsWithin(SOON).isSameAs(DeadLetterResponder.MOVES);
     }
 
     @Test
@@ -131,9 +138,9 @@ class DeadLetterResponderTest {
 
     @Test
     void an_attempt_of_a_command_ends_as_unknown_and_a_query_as_not_served() {
-        var add = attempts.begin(command("a", "Add", 1, "k"));
-        var read = attempts.begin(command("a", "Read", 0, ""));
-        var answered = attempts.begin(command("b", "Add", 1, "k"));
+        var add = attempts.begin(command("a", "Add", 1, "k"), System.nanoTime());
+        var read = attempts.begin(command("a", "Read", 0, ""), System.nanoTime());
+        var answered = attempts.begin(command("b", "Add", 1, "k"), System.nanoTime());
         attempts.end(answered, new NotServing("told before"));
         attempts.endAll("node x is gone");
 

@@ -22,7 +22,7 @@ class ShardingSettingsTest {
                         100,
                         Duration.ofSeconds(30),
                         Duration.ofSeconds(1),
-                        new Limits(8, Duration.ofHours(24))));
+                        new Limits(4, Duration.ofHours(24))));
     }
 
     @Test

@@ -11,9 +11,6 @@ import java.util.List;
  * may read them at any time.
  */
 public final class CommandTimes {
-    /** The number of elements that {@link #save} writes. */
-    static final int SAVED = 7;
-
     private final String entity;
     private final String method;
     private final long traceHigh;
@@ -44,32 +41,6 @@ public final class CommandTimes {
         this.takenNanos = takenNanos;
         this.decidingNanos = takenNanos;
         this.decidedNanos = takenNanos;
-    }
-
-    /** Restores the record of an answered command from what {@link #save} has written. */
-    CommandTimes(String method, String outcome, long[] saved, int at) {
-        this.entity = "";
-        this.method = method;
-        this.outcome = outcome;
-        this.deliveredNanos = saved[at];
-        this.takenNanos = saved[at + 1];
-        this.decidingNanos = saved[at + 2];
-        this.decidedNanos = saved[at + 3];
-        this.answeredNanos = saved[at + 4];
-        this.traceHigh = saved[at + 5];
-        this.traceLow = saved[at + 6];
-        this.stage = CommandView.Stage.ANSWERED;
-    }
-
-    /** Writes the numbers of an answered command into an array, from this index on. */
-    void save(long[] into, int at) {
-        into[at] = deliveredNanos;
-        into[at + 1] = takenNanos;
-        into[at + 2] = decidingNanos;
-        into[at + 3] = decidedNanos;
-        into[at + 4] = answeredNanos;
-        into[at + 5] = traceHigh;
-        into[at + 6] = traceLow;
     }
 
     /** Records the end of the look-up of the idempotency key. If the command needs nothing else, the time of the author's code is zero. */
@@ -151,6 +122,18 @@ public final class CommandTimes {
                 new EntitySpans.Stage("look-up", takenNanos, decidingNanos),
                 new EntitySpans.Stage("decide", decidingNanos, decidedNanos),
                 new EntitySpans.Stage("append", decidedNanos, answeredNanos));
+    }
+
+    long takenNanos() {
+        return takenNanos;
+    }
+
+    long traceHigh() {
+        return traceHigh;
+    }
+
+    long traceLow() {
+        return traceLow;
     }
 
     /** Returns the times in the form of the diagnosis. */

@@ -88,10 +88,7 @@ final class Diagnosis {
     private void checkStore() {
         var problem = known.getStored().getProblem();
         if (!problem.isEmpty())
-            find(
-                    "store-silent",
-                    "The store could not be read: " + problem + ".",
-                    "Look at the store and its log.");
+            find("store-silent", "The store could not be read: " + problem + ".", "Look at the store and its log.");
     }
 
     private void check(LiveView live) {

@@ -1,23 +1,33 @@
 package dev.parvi.sharding.explain;
 
+import com.google.protobuf.util.Durations;
 import dev.parvi.protobuf.CommandView;
+import dev.parvi.traces.Traceparent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the times of the last commands of one entity. Those of answered commands are numbers in an array: as objects, they would live for
+ * Keeps the times of the last commands of one entity. Those of answered commands are numbers in arrays: as objects, they would live for
  * seconds, so that the garbage collector would copy each of them several times. Not thread-safe.
  */
 public final class LastCommands {
     private static final int KEPT = 8;
+    private static final int STAGES = 4;
+    private static final long[] NO_TRACES = {};
 
     private long count;
     /** The commands that are not answered yet. */
     private @Nullable CommandTimes[] unanswered = new CommandTimes[1];
 
-    private long[] numbers = new long[CommandTimes.SAVED];
+    private long[] takenNanos = new long[1];
+
+    /** The time in the mailbox, the look-up, the code and the store. Seven digits are enough. */
+    private float[] stageNanos = new float[STAGES];
+
+    /** Both halves of each trace id, from the first command with a trace on. */
+    private long[] traces = NO_TRACES;
     /** The method and the outcome of each answered command. */
     private String[] words = {"", ""};
 
@@ -38,9 +48,7 @@ public final class LastCommands {
         for (var n = 0; n < unanswered.length; n++) {
             if (unanswered[n] != command) continue;
             unanswered[n] = null;
-            command.save(numbers, n * CommandTimes.SAVED);
-            setWord(2 * n, command.method());
-            setWord(2 * n + 1, command.outcome());
+            save(command, n);
         }
     }
 
@@ -50,12 +58,40 @@ public final class LastCommands {
         for (var back = 1; back <= Math.min(count, unanswered.length); back++) {
             var n = (int) ((count - back) % unanswered.length);
             var running = unanswered[n];
-            var times = running != null
-                    ? running
-                    : new CommandTimes(words[2 * n], words[2 * n + 1], numbers, n * CommandTimes.SAVED);
-            views.add(times.view(now));
+            views.add(running != null ? running.view(now) : answered(n, now));
         }
         return views;
+    }
+
+    private void save(CommandTimes command, int n) {
+        var end = command.answeredNanos();
+        takenNanos[n] = command.takenNanos();
+        stageNanos[STAGES * n] = (float) command.mailbox();
+        stageNanos[STAGES * n + 1] = (float) command.lookUp(end);
+        stageNanos[STAGES * n + 2] = (float) command.code(end);
+        stageNanos[STAGES * n + 3] = (float) command.store(end);
+        setWord(2 * n, command.method());
+        setWord(2 * n + 1, command.outcome());
+        if (traces.length == 0) {
+            if (command.traceHigh() == 0 && command.traceLow() == 0) return;
+            traces = new long[2 * KEPT];
+        }
+        traces[2 * n] = command.traceHigh();
+        traces[2 * n + 1] = command.traceLow();
+    }
+
+    private CommandView answered(int n, Now now) {
+        return CommandView.newBuilder()
+                .setMethod(words[2 * n])
+                .setTime(now.timeOf(takenNanos[n]))
+                .setStage(CommandView.Stage.ANSWERED)
+                .setMailbox(Durations.fromNanos((long) stageNanos[STAGES * n]))
+                .setLookUp(Durations.fromNanos((long) stageNanos[STAGES * n + 1]))
+                .setCode(Durations.fromNanos((long) stageNanos[STAGES * n + 2]))
+                .setStore(Durations.fromNanos((long) stageNanos[STAGES * n + 3]))
+                .setOutcome(words[2 * n + 1])
+                .setTraceId(traces.length == 0 ? "" : Traceparent.traceId(traces[2 * n], traces[2 * n + 1]))
+                .build();
     }
 
     /**
@@ -70,7 +106,8 @@ public final class LastCommands {
     private void grow() {
         var size = 2 * unanswered.length;
         unanswered = Arrays.copyOf(unanswered, size);
-        numbers = Arrays.copyOf(numbers, size * CommandTimes.SAVED);
+        takenNanos = Arrays.copyOf(takenNanos, size);
+        stageNanos = Arrays.copyOf(stageNanos, STAGES * size);
         words = Arrays.copyOf(words, 2 * size);
         Arrays.fill(words, size, 2 * size, "");
     }
