@@ -49,9 +49,12 @@ start() {
     class_path=$class_path$home/connector-$connector/*:
   done
   set -- -cp "$class_path${PARVI_CLASS_PATH:-}" "$main" "$@"
+  # Most objects end with their command or stay for long: copying them more than once would make the collector's pauses longer. Each pause
+  # scans the entities that have changed: scanning them between pauses too would take a tenth of the processor time.
   # shellcheck disable=SC2086
-  # Most objects end with their command or stay for long. Copying them more than once would make the collector's pauses longer.
-  set -- -Dparvi.samples="$home/samples" -XX:MaxGCPauseMillis=10 -XX:MaxTenuringThreshold=0 ${PARVI_JAVA_OPTS:-} "$@"
+  set -- -Dparvi.samples="$home/samples" -XX:MaxGCPauseMillis=10 -XX:MaxTenuringThreshold=0 -XX:G1RSetUpdatingPauseTimePercent=90 \
+    ${PARVI_JAVA_OPTS:-} "$@"
+  ! grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled || set -- -XX:+UseTransparentHugePages "$@"
   [ ! -s "$home/classes-$java_version.jsa" ] ||
     set -- -XX:SharedArchiveFile="$home/classes-$java_version.jsa" -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off "$@"
   [ "$java_major" -lt 24 ] || set -- --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED "$@"

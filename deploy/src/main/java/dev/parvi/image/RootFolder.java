@@ -92,6 +92,7 @@ record RootFolder(Path folder) {
                     -XX:MaxRAMPercentage=60
                     -XX:MaxGCPauseMillis=10
                     -XX:MaxTenuringThreshold=0
+                    -XX:G1RSetUpdatingPauseTimePercent=90
                     --sun-misc-unsafe-memory-access=allow
                     --enable-native-access=ALL-UNNAMED
                     -Dorg.sqlite.lib.path=""" + root + NATIVE + "\n-cp " + classPath + "\n";
