@@ -1,5 +1,7 @@
 package dev.parvi.bench;
 
+import com.typesafe.config.ConfigFactory;
+import dev.parvi.persistence.EventStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,7 @@ import picocli.CommandLine.Option;
             MetricsBench.class,
             AgentBench.class,
             SecurityBench.class,
+            GrowthBench.class,
             PeersBench.class
         },
         description = "Measures a local node with wrk, compared to an echo route.")
@@ -146,6 +150,13 @@ public final class Bench implements Callable<Integer> {
 
     static List<String> with(List<String> settings, String other) {
         return Stream.concat(settings.stream(), Stream.of(other)).toList();
+    }
+
+    /** Opens the embedded store in the data folder of a node. */
+    static EventStore openStore(Path data) {
+        return EventStore.open(
+                ConfigFactory.parseMap(Map.of("parvi.persistence.store", "sqlite:" + data.resolve("parvi.db")))
+                        .withFallback(ConfigFactory.load()));
     }
 
     static void delete(Path folder) throws IOException {

@@ -1,10 +1,8 @@
 package dev.parvi.bench;
 
 import com.google.protobuf.Timestamp;
-import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Append;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.StoredEvents;
@@ -25,7 +23,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -99,10 +96,8 @@ final class ListBench implements Callable<Integer> {
     }
 
     private void store(Path data, boolean isIndexed) throws InterruptedException {
-        var config = ConfigFactory.parseMap(Map.of("parvi.persistence.store", "sqlite:" + data.resolve("parvi.db")))
-                .withFallback(ConfigFactory.load());
         var free = new Semaphore(APPENDS_MAX);
-        try (var store = EventStore.open(config)) {
+        try (var store = Bench.openStore(data)) {
             if (isIndexed) StoredIndexes.declare(store, List.of(auction));
             for (var n = 0; n < entities; n++) {
                 free.acquire();

@@ -118,6 +118,11 @@ final class Load {
             return request;
         }
 
+        /** Returns the header that gives each command a new idempotency key. */
+        List<String> keyHeaders() {
+            return this == COMMAND ? List.of("Idempotency-Key: {new}") : List.of();
+        }
+
         String word() {
             return name().toLowerCase(Locale.ROOT);
         }

@@ -1,5 +1,6 @@
 package dev.parvi.bench;
 
+import dev.parvi.bench.peers.Processes;
 import dev.parvi.testkit.ProcessNode;
 import dev.parvi.testkit.ProcessNode.Jvm;
 import dev.parvi.testkit.TestNode;
@@ -11,9 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** A node with the JVM's defaults, as operators start it, and its resource usage. */
+/** A node as {@code parvi run} starts it, and its resource usage. */
 final class MeasuredNode implements AutoCloseable {
     private final ProcessNode node;
 
@@ -23,7 +25,7 @@ final class MeasuredNode implements AutoCloseable {
 
     /** Starts a node. Each setting has the form {@code key=value}. */
     static MeasuredNode start(Path data, List<String> settings) {
-        return start(List.of(), data, settings);
+        return start(Processes.JVM, data, settings);
     }
 
     /** Starts a node with JVM options. */
@@ -64,6 +66,15 @@ final class MeasuredNode implements AutoCloseable {
         } catch (IOException failure) {
             throw new UncheckedIOException(method + " " + path + " failed:\n" + node.logged(), failure);
         }
+    }
+
+    /** Runs a load on this node. Throws if a request fails. */
+    Turn measure(Supplier<Load.Result> load) {
+        var before = processorTime();
+        var result = load.get();
+        if (result.failures() > 0)
+            throw new IllegalStateException(result.failures() + " requests failed:\n" + node.logged());
+        return new Turn(result, processorTime().minus(before));
     }
 
     /** Returns a number from the status page. */

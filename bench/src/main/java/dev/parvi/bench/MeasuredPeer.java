@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToDoubleFunction;
 
 /** A running product with its results. */
 final class MeasuredPeer {
@@ -23,21 +22,25 @@ final class MeasuredPeer {
     private final Product product;
     private final Peer peer;
     private final Load load;
-    private final Map<String, List<Load.Result>> results = new HashMap<>();
+    private final List<ProcessHandle> servers;
+    private final Map<String, List<Turn>> results = new HashMap<>();
 
-    private MeasuredPeer(Product product, Peer peer, Load load) {
+    private MeasuredPeer(Product product, Peer peer, Load load, List<ProcessHandle> servers) {
         this.product = product;
         this.peer = peer;
         this.load = load;
+        this.servers = servers;
     }
 
     /** Returns after the first successful command. */
     static MeasuredPeer start(Product product, Processes processes, Load load)
             throws IOException, SQLException, InterruptedException {
+        var others = ProcessHandle.current().children().toList();
         var peer = product.start(processes);
         var command = peer.command().of(PREFIX + "0000001");
         processes.awaitAnswer(command.method(), peer.url() + command.path(), command.body());
-        return new MeasuredPeer(product, peer, load);
+        var servers = ProcessHandle.current().children().filter(child -> !others.contains(child));
+        return new MeasuredPeer(product, peer, load, servers.toList());
     }
 
     Product product() {
@@ -51,46 +54,37 @@ final class MeasuredPeer {
     }
 
     Load.Result measure(Kind kind, int connections, Duration time) {
+        var before = ProcessorTime.withDescendants(servers);
         var result = run(kind, connections, time);
         results.computeIfAbsent(name(kind, connections), any -> new ArrayList<>())
-                .add(result);
+                .add(new Turn(result, ProcessorTime.withDescendants(servers).minus(before)));
         return result;
     }
 
     /** Sends each command with a new idempotency key. */
     private Load.Result run(Kind kind, int connections, Duration time) {
-        var isCommand = kind == Kind.COMMAND;
         return load.run(
                 peer.url(),
-                isCommand ? peer.command() : peer.query(),
+                kind == Kind.COMMAND ? peer.command() : peer.query(),
                 connections,
                 KEYS,
                 PREFIX,
                 time,
-                isCommand ? List.of("Idempotency-Key: {new}") : List.of());
+                kind.keyHeaders());
     }
 
     /** Returns the medians of all turns. */
     Measurement measurement(Kind kind, int connections) {
         var turns = results.getOrDefault(name(kind, connections), List.of());
-        return Measurement.of(name(kind, connections))
-                .with("per s", median(turns, Load.Result::rate))
-                .with("p50 ms", median(turns, turn -> turn.p50().toNanos() / 1e6))
-                .with("p99 ms", median(turns, turn -> turn.p99().toNanos() / 1e6))
-                .with("failed", turns.stream().mapToLong(Load.Result::failures).sum());
+        return Turn.medians(name(kind, connections), turns)
+                .with(
+                        "failed",
+                        turns.stream()
+                                .mapToLong(turn -> turn.result().failures())
+                                .sum());
     }
 
     String name(Kind kind, int connections) {
         return product.title() + " " + kind.word() + " c=" + connections;
-    }
-
-    /** Returns the higher of two middle values. */
-    private static double median(List<Load.Result> turns, ToDoubleFunction<Load.Result> figure) {
-        return turns.stream()
-                .mapToDouble(figure)
-                .sorted()
-                .skip(turns.size() / 2)
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -9,17 +9,21 @@ import java.util.stream.Collectors;
 
 /** Draws the results of several products as aligned text: a row for each product, a group of columns for each load. */
 final class PeersChart {
-    private static final String TITLE = "%-10s";
     private static final String CELL = "%21s";
 
     private final List<Integer> connections;
+    private final int titleWidth;
 
-    private PeersChart(List<Integer> connections) {
+    private PeersChart(List<MeasuredPeer> peers, List<Integer> connections) {
+        this.titleWidth = peers.stream()
+                .mapToInt(peer -> peer.product().title().length())
+                .max()
+                .orElse(0);
         this.connections = connections;
     }
 
     static String draw(List<MeasuredPeer> peers, List<Integer> connections) {
-        var chart = new PeersChart(connections);
+        var chart = new PeersChart(peers, connections);
         return chart.line("", (kind, count) -> kind == Kind.COMMAND ? "durable commands," : "queries,")
                 + chart.line("", (kind, count) -> count == 1 ? "1 connection" : count + " connections")
                 + chart.line("", (kind, count) -> "per s   p50   p99")
@@ -36,7 +40,7 @@ final class PeersChart {
                 .flatMap(kind ->
                         connections.stream().map(count -> String.format(Locale.ROOT, CELL, cell.apply(kind, count))))
                 .collect(Collectors.joining());
-        return String.format(Locale.ROOT, TITLE, title) + cells + "\n";
+        return title + " ".repeat(titleWidth - title.length()) + cells + "\n";
     }
 
     private static String figures(Measurement measurement) {

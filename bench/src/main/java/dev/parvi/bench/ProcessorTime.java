@@ -5,6 +5,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Reads the CPU time of a process from the kernel. */
 final class ProcessorTime {
@@ -12,6 +14,14 @@ final class ProcessorTime {
     private static final long TICKS = 100;
 
     private ProcessorTime() {}
+
+    /** Returns the CPU time so far of these processes and of their descendants that still run. */
+    static Duration withDescendants(List<ProcessHandle> processes) {
+        return processes.stream()
+                .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .reduce(Duration.ZERO, Duration::plus);
+    }
 
     /** Returns the CPU time of all threads of the process so far. */
     static Duration of(long pid) {

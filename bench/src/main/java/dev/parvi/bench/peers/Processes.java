@@ -13,8 +13,13 @@ import java.util.List;
 
 /** All processes of a measurement. They end when this is closed, and at the latest with this process. */
 public final class Processes implements AutoCloseable {
-    /** The options of every JVM that is compared. {@code parvi run} sets the same ones for the collector. */
-    static final List<String> JVM = List.of("-Xmx1g", "-XX:MaxGCPauseMillis=10", "-XX:MaxTenuringThreshold=0");
+    /** The options of every JVM that is measured. {@code parvi run} sets the same ones, except for the size of the heap. */
+    public static final List<String> JVM = List.of(
+            "-Xmx1g",
+            "-XX:MaxGCPauseMillis=10",
+            "-XX:MaxTenuringThreshold=0",
+            "-XX:G1RSetUpdatingPauseTimePercent=90",
+            "-XX:+UseTransparentHugePages");
 
     /** Ends the program and all its children when standard input is closed. */
     private static final String RUN = """

@@ -1,0 +1,27 @@
+package dev.parvi.bench;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/** One run of a load, with the CPU time that the servers used for it. */
+record Turn(Load.Result result, Duration processor) {
+    /** Returns the median of each figure. */
+    static Measurement medians(String name, List<Turn> turns) {
+        return Measurement.of(name)
+                .with("per s", median(turns, turn -> turn.result.rate()))
+                .with("p50 ms", median(turns, turn -> turn.result.p50().toNanos() / 1e6))
+                .with("p99 ms", median(turns, turn -> turn.result.p99().toNanos() / 1e6))
+                .with("CPU us", median(turns, turn -> turn.processor.toNanos() / 1e3 / turn.result.requests()));
+    }
+
+    /** Returns the higher of two middle values. */
+    private static double median(List<Turn> turns, ToDoubleFunction<Turn> figure) {
+        return turns.stream()
+                .mapToDouble(figure)
+                .sorted()
+                .skip(turns.size() / 2)
+                .findFirst()
+                .orElseThrow();
+    }
+}
