@@ -67,7 +67,8 @@ public final class Dashboards {
     }
 
     private static Dashboard entities() {
-        return Dashboard.of("parvi-entities", "Parvi: entities", requests(), liveEntities(), stoppedEntities(), consumers());
+        return Dashboard.of(
+                "parvi-entities", "Parvi: entities", requests(), liveEntities(), stoppedEntities(), consumers());
     }
 
     private static List<Panel> requests() {

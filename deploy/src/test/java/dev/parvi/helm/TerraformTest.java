@@ -56,7 +56,8 @@ class TerraformTest {
 
     @Test
     void each_variable_has_a_type_and_a_description() throws IOException {
-        assertThat(undocumented("variable \"a\" {}\nvariable \"b\" {\n  type = string\n}\noutput \"c\" {\n  value = 1\n}\n"))
+        assertThat(undocumented(
+                        "variable \"a\" {}\nvariable \"b\" {\n  type = string\n}\noutput \"c\" {\n  value = 1\n}\n"))
                 .containsExactly("a", "b", "c");
         for (var module : List.of(MODULE, EXAMPLE))
             for (var file : List.of("variables.tf", "outputs.tf"))

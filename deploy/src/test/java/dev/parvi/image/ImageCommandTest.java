@@ -33,7 +33,9 @@ class ImageCommandTest {
     @Test
     void a_missing_build_is_reported_with_the_command_to_run() throws IOException {
         Files.delete(checkout.resolve("runtime/distribution/target/distribution/parvi-1.0"));
-        assertThat(printed()).startsWith("There is no distribution in ").endsWith(": build it with deploy/image/build.");
+        assertThat(printed())
+                .startsWith("There is no distribution in ")
+                .endsWith(": build it with deploy/image/build.");
     }
 
     @Test

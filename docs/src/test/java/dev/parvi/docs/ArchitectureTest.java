@@ -141,7 +141,10 @@ class ArchitectureTest {
                         DependencyRules.noJavaSerialization(),
                         "package dev.parvi.http; class A { void a(java.io.ObjectOutputStream o) throws Exception {"
                                 + " o.writeObject(1); } }"),
-                control("a print to the terminal", DependencyRules.onlyCommandsPrint(), statement("System.out.println()")),
+                control(
+                        "a print to the terminal",
+                        DependencyRules.onlyCommandsPrint(),
+                        statement("System.out.println()")),
                 control(
                         "a printed stack trace",
                         DependencyRules.onlyCommandsPrint(),

@@ -26,8 +26,9 @@ class PublicApiTest {
     private static final Path CURRENT = Path.of("target", "public-api.jar");
 
     /** The builds of users run the generator, and their generated code links against the options. */
-    private static final Pattern PUBLIC = Pattern.compile("dev\\.parvi\\.((entity|client|testkit|testkit\\.cluster)\\.\\w+"
-            + "|runtime\\.command\\.Parvi|protobuf\\.(EntityGenerator|OptionsProto))(\\$.+)?");
+    private static final Pattern PUBLIC =
+            Pattern.compile("dev\\.parvi\\.((entity|client|testkit|testkit\\.cluster)\\.\\w+"
+                    + "|runtime\\.command\\.Parvi|protobuf\\.(EntityGenerator|OptionsProto))(\\$.+)?");
 
     @BeforeAll
     static void packCurrentClasses() throws IOException {

@@ -74,7 +74,8 @@ final class Allow {
     /** Returns the 405 for a method that {@code what} does not allow. */
     Refusal refusal(HttpRequest request, String what, String hint) {
         return new Refusal(Problem.notAllowed(
-                request.method().value() + " is not allowed for " + what + ", which allows " + methods + hint, methods));
+                request.method().value() + " is not allowed for " + what + ", which allows " + methods + hint,
+                methods));
     }
 
     /** Refuses any request except a GET or HEAD without a body. */

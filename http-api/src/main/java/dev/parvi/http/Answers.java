@@ -37,8 +37,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.collection.immutable.List;
 import scala.collection.immutable.$colon$colon;
+import scala.collection.immutable.List;
 import scala.collection.immutable.Nil$;
 
 /** Builds responses. Parts that all responses share are created once. */
@@ -329,8 +329,7 @@ final class Answers {
     static HttpResponse tooLong(int bytes, long bytesMax) {
         var reason = "the response has " + bytes + " bytes, and parvi.http.answers-bytes-max allows " + bytesMax;
         LOG.warn("a response was not sent: {}", reason);
-        return problem(
-                Problem.of(ProblemKind.INTERNAL, reason + "; if the request was a command, it took effect"));
+        return problem(Problem.of(ProblemKind.INTERNAL, reason + "; if the request was a command, it took effect"));
     }
 
     private static HttpResponse problem(Problem problem, String key) {

@@ -29,8 +29,8 @@ public final class ExternalMessages {
     public ExternalMessages(List<EntityType<?, ?>> types, HttpSettings settings) {
         this.limits = settings.limits();
         this.codecs = Codecs.of(types, limits.depthMax(), PublicView::shows);
-        this.requests =
-                new RequestMessages(codecs, Rules.of(HttpApiServer.requestsOf(types), limits.ruleElementsMax()), limits);
+        this.requests = new RequestMessages(
+                codecs, Rules.of(HttpApiServer.requestsOf(types), limits.ruleElementsMax()), limits);
         for (var type : types) {
             MessageShape.of(type.event().getDescriptorForType(), shapes);
             for (var method : type.methods()) MessageShape.of(method.request().getDescriptorForType(), shapes);
@@ -83,7 +83,8 @@ public final class ExternalMessages {
     private MessageShape shape(Message message) {
         var shape = shapes.get(message.getDescriptorForType());
         if (shape != null) return shape;
-        throw new IllegalArgumentException(message.getDescriptorForType().getFullName() + " does not belong to a served type");
+        throw new IllegalArgumentException(
+                message.getDescriptorForType().getFullName() + " does not belong to a served type");
     }
 
     /** The encoding of a message. */

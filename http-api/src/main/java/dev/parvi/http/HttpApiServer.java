@@ -62,7 +62,8 @@ public final class HttpApiServer {
         var codecs = Codecs.of(types, settings.limits().depthMax(), PublicView::shows);
         var answers = new Answers(codecs);
         var admission = new Admission(settings.admission(), system.dispatcher());
-        var admissionFilter = new AdmissionFilter(admission, settings.admission().proxies());
+        var admissionFilter =
+                new AdmissionFilter(admission, settings.admission().proxies());
         var bodies = new BodyReader(system, settings.limits().bodyBytesMax(), admissionFilter);
         var inFlight = new InFlight(system, admission::sweep);
         var pages = Pages.of(types, settings.toContract());

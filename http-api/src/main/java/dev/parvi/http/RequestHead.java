@@ -280,8 +280,7 @@ record RequestHead(
 
         private static void requireIdentity(String encoding) {
             if (encoding.isEmpty() || encoding.equalsIgnoreCase("identity")) return;
-            throw Refusal.ofField(
-                    ProblemKind.UNSUPPORTED_MEDIA_TYPE, "Content-Encoding", "send the body uncompressed");
+            throw Refusal.ofField(ProblemKind.UNSUPPORTED_MEDIA_TYPE, "Content-Encoding", "send the body uncompressed");
         }
 
         RequestHead toHead() {

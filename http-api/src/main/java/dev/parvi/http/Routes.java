@@ -68,7 +68,9 @@ final class Routes {
                 path + "/" + EVENTS,
                 (request, found) -> new LookupRequest(LookupKind.EVENTS, type, "", ""));
         addStandard(
-                Allow.READ, path + "/*/" + EVENTS, (request, found) -> new LookupRequest(LookupKind.EVENTS, type, id(request), ""));
+                Allow.READ,
+                path + "/*/" + EVENTS,
+                (request, found) -> new LookupRequest(LookupKind.EVENTS, type, id(request), ""));
         addStandard(
                 Allow.READ,
                 path + "/*/" + COMMANDS + "/*",
@@ -107,7 +109,8 @@ final class Routes {
         var description =
                 path.endsWith("**") ? path : path.replaceFirst("\\*", "{id}").replace("*", "{key}");
         var template = PathTemplate.of(path);
-        for (var method : allow.routed()) tree.add(method, template, new Route(method + " " + description, false, resolver));
+        for (var method : allow.routed())
+            tree.add(method, template, new Route(method + " " + description, false, resolver));
     }
 
     private void addChosen(ChosenPath chosen) {
@@ -115,8 +118,8 @@ final class Routes {
         var description = chosen.route().type() + "." + chosen.route().method().name() + ": " + binding;
         var conflicting = tree.conflicting(binding.method(), binding.template());
         if (conflicting != null && conflicting.isChosen())
-            throw new IllegalArgumentException("a request may match two paths: " + description + ", and " + conflicting.description()
-                    + "; give one of them a segment that the other does not have");
+            throw new IllegalArgumentException("a request may match two paths: " + description + ", and "
+                    + conflicting.description() + "; give one of them a segment that the other does not have");
         var shadowed = tree.shadowed(binding.method(), binding.template());
         Stream.concat(Stream.ofNullable(conflicting), shadowed.stream())
                 .filter(route -> !route.isChosen())

@@ -9,7 +9,7 @@
  * {@link dev.parvi.http.Answers} converts the outcome to a response.
  *
  * <p>Every fault of a request is a {@link dev.parvi.http.Problem}. The parsing code throws it as a {@link dev.parvi.http.Refusal}, an
- * exception without a stack trace. A valid request throws no exception, starts no stream and sets no timer: a body that arrives together
+ * exception without a stack trace. A valid request throws no exception, starts no stream and sets no timer here: a body that arrives together
  * with the headers is read in place, and one sweep checks all deadlines.
  *
  * <p>{@link dev.parvi.http.Lookups} reads histories, outcomes and lists from the store, without an entity. A path that does not start with

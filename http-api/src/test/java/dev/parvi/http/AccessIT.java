@@ -145,7 +145,8 @@ class AccessIT {
 
     @Test
     void the_document_marks_rpcs_that_need_no_token() {
-        var read = new OpenAPIV3Parser().readContents(SERVER.get("/openapi.json").body(), null, new ParseOptions());
+        var read =
+                new OpenAPIV3Parser().readContents(SERVER.get("/openapi.json").body(), null, new ParseOptions());
         assertThat(read.getMessages()).isEmpty();
         var paths = SERVER.contract.document().path("paths");
         assertThat(paths.at("/~1safe~1{id}~1show/get/security").isEmpty()).isTrue();

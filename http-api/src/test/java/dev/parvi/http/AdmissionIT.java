@@ -85,7 +85,8 @@ class AdmissionIT {
     void every_response_releases_its_permit() {
         try (var server = new TestHttpServer("parvi.http { requests-max = 1, requests-min = 1, queue-max = 0 }")) {
             for (var n = 0; n < 20; n++) {
-                assertThat(server.post("/wallet/a/deposit", DEPOSIT).statusCode()).isEqualTo(200);
+                assertThat(server.post("/wallet/a/deposit", DEPOSIT).statusCode())
+                        .isEqualTo(200);
                 assertThat(server.get("/wallet/a").statusCode()).isEqualTo(200);
                 assertThat(server.post("/wallet/a/deposit", "{\"amount\": []}").statusCode())
                         .isEqualTo(400);
@@ -230,7 +231,9 @@ class AdmissionIT {
     void responses_do_not_name_the_server() {
         try (var server = TestHttpServer.start()) {
             assertThat(server.get("/wallet/a").headers().firstValue("Server")).isEmpty();
-            assertThat(server.raw("nonsense\r\n\r\n")).startsWith("HTTP/1.1 400").doesNotContain("Server:");
+            assertThat(server.raw("nonsense\r\n\r\n"))
+                    .startsWith("HTTP/1.1 400")
+                    .doesNotContain("Server:");
         }
     }
 

@@ -346,7 +346,11 @@ class BadInputTableIT {
                 raw("POST without a method", "POST /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n", 405, "takes GET, HEAD"),
                 raw("PUT", "PUT /wallet/a/deposit HTTP/1.1\r\nHost: h\r\n\r\n", 405, "Allow: POST"),
                 raw("DELETE", "DELETE /wallet/a/get HTTP/1.1\r\nHost: h\r\n\r\n", 405, "DELETE is not allowed for"),
-                raw("OPTIONS of an unknown type", "OPTIONS /purse/a/get HTTP/1.1\r\nHost: h\r\n\r\n", 404, "no type purse"),
+                raw(
+                        "OPTIONS of an unknown type",
+                        "OPTIONS /purse/a/get HTTP/1.1\r\nHost: h\r\n\r\n",
+                        404,
+                        "no type purse"),
                 raw("TRACE", "TRACE /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n", 405, "TRACE is not allowed for"),
                 raw("CONNECT", "CONNECT h:80 HTTP/1.1\r\nHost: h\r\n\r\n", 400, "CONNECT"),
                 raw("an unknown HTTP method", "BREW /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n", 405, "unknown HTTP method"),

@@ -173,7 +173,8 @@ class ChosenPathsIT {
                     .contains("left: has an escape");
         }
         for (var broken : List.of("%", "%4", "%zz"))
-            assertThat(SERVER.raw("GET /v1/tills/a/left/" + broken + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
+            assertThat(SERVER.raw(
+                            "GET /v1/tills/a/left/" + broken + " HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n"))
                     .startsWith("HTTP/1.1 400");
         assertThat(asked()).isEqualTo("nothing");
     }

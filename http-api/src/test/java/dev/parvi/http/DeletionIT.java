@@ -34,7 +34,8 @@ final class DeletionIT {
             WalletState.getDefaultInstance(),
             WalletEvent.getDefaultInstance(),
             List.of());
-    private static final TestHttpServer SERVER = new TestHttpServer(TestHttpServer.QUICK, List.of(WalletEntity.TYPE, PINNED, SILENT));
+    private static final TestHttpServer SERVER =
+            new TestHttpServer(TestHttpServer.QUICK, List.of(WalletEntity.TYPE, PINNED, SILENT));
     private static int ids;
 
     private String path = "";
@@ -196,7 +197,8 @@ final class DeletionIT {
     @Test
     void a_deletion_has_no_body_no_parameters_and_no_condition_for_queries() {
         deposit("k1");
-        var body = SERVER.send(HttpRequest.newBuilder(SERVER.uri(path)).method("DELETE", BodyPublishers.ofString("{}")));
+        var body =
+                SERVER.send(HttpRequest.newBuilder(SERVER.uri(path)).method("DELETE", BodyPublishers.ofString("{}")));
         assertThat(body.statusCode()).isEqualTo(400);
         assertThat(body.body()).contains("a DELETE has no body");
         assertThat(SERVER.delete(path + "?force=true").body()).contains("a DELETE has no query parameters");

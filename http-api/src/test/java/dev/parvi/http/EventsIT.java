@@ -60,9 +60,9 @@ final class EventsIT {
                     .map(line -> line.substring("data: ".length()));
             assertThat(sent)
                     .hasSize((int) WalletHistory.EVENTS)
-                    .allSatisfy(
-                            event -> assertThat(SERVER.contract.errors("/components/schemas/wallet.History.Event", event))
-                                    .isEmpty());
+                    .allSatisfy(event -> assertThat(
+                                    SERVER.contract.errors("/components/schemas/wallet.History.Event", event))
+                            .isEmpty());
         }
     }
 
@@ -126,9 +126,10 @@ final class EventsIT {
             application/json;q=0.5, text/event-stream                     | text/event-stream
             text/event-stream, */*                                        | text/event-stream
             """)
-    void a_client_that_accepts_pages_and_streams_equally_gets_a_page(String accept, String mediaType) throws IOException {
-        var answer =
-                send(SERVER, HttpRequest.newBuilder(SERVER.uri("/wallet/a/events")).header("Accept", accept));
+    void a_client_that_accepts_pages_and_streams_equally_gets_a_page(String accept, String mediaType)
+            throws IOException {
+        var answer = send(
+                SERVER, HttpRequest.newBuilder(SERVER.uri("/wallet/a/events")).header("Accept", accept));
         try (var lines = answer.body()) {
             assertThat(answer.headers().firstValue("content-type")).hasValue(mediaType);
             assertThat(lines.limit(1)).hasSize(1);
@@ -224,7 +225,8 @@ final class EventsIT {
         return stream.body();
     }
 
-    private static HttpResponse<Stream<String>> send(TestHttpServer server, HttpRequest.Builder request) throws IOException {
+    private static HttpResponse<Stream<String>> send(TestHttpServer server, HttpRequest.Builder request)
+            throws IOException {
         try {
             return server.http.send(request.build(), HttpResponse.BodyHandlers.ofLines());
         } catch (InterruptedException interrupted) {

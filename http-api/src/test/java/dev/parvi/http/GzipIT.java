@@ -59,7 +59,8 @@ class GzipIT {
         assertThat(zipped.headers().firstValue("ETag"))
                 .contains("\"1\"")
                 .isEqualTo(plain.headers().firstValue("ETag"));
-        assertThat(SERVER.post("/wallet/long/deposit", "{}", "If-Match", "\"1\"").statusCode())
+        assertThat(SERVER.post("/wallet/long/deposit", "{}", "If-Match", "\"1\"")
+                        .statusCode())
                 .isEqualTo(200);
         assertThat(get(path, "Accept-Encoding", "gzip", "If-None-Match", "\"2\"")
                         .statusCode())

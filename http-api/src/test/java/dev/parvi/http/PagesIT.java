@@ -55,7 +55,8 @@ class PagesIT {
     @Test
     void head_returns_the_length() {
         var page = SERVER.get("/openapi.json");
-        var head = SERVER.send(HttpRequest.newBuilder(SERVER.uri("/openapi.json")).method("HEAD", BodyPublishers.noBody()));
+        var head = SERVER.send(
+                HttpRequest.newBuilder(SERVER.uri("/openapi.json")).method("HEAD", BodyPublishers.noBody()));
 
         assertThat(head.statusCode()).isEqualTo(200);
         assertThat(head.body()).isEmpty();

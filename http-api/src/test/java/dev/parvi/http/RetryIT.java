@@ -55,7 +55,8 @@ class RetryIT {
 
     @Test
     void a_lost_response_is_retried_with_the_same_key_and_nothing_is_applied_twice() {
-        SERVER.entities.nextDeliveries(Delivery.EXECUTED_AND_UNKNOWN, Delivery.EXECUTED_AND_SILENT, Delivery.NOT_SERVED);
+        SERVER.entities.nextDeliveries(
+                Delivery.EXECUTED_AND_UNKNOWN, Delivery.EXECUTED_AND_SILENT, Delivery.NOT_SERVED);
 
         var answer = deposit();
 

@@ -42,7 +42,8 @@ final class SnapshotIT {
             WalletState.getDefaultInstance(),
             WalletEvent.getDefaultInstance(),
             List.of());
-    private static final TestHttpServer SERVER = new TestHttpServer(TestHttpServer.QUICK, List.of(WalletEntity.TYPE, GUARDED, MUTE));
+    private static final TestHttpServer SERVER =
+            new TestHttpServer(TestHttpServer.QUICK, List.of(WalletEntity.TYPE, GUARDED, MUTE));
     private static final String[] AS_STREAM = {"Accept", "text/event-stream, application/problem+json"};
     private static int ids;
 
@@ -239,8 +240,8 @@ final class SnapshotIT {
     }
 
     static Stream<String> read(TestHttpServer server, String path, String... headers) throws IOException {
-        var request =
-                HttpRequest.newBuilder(server.uri(path + "/events?snapshot=true")).headers(AS_STREAM);
+        var request = HttpRequest.newBuilder(server.uri(path + "/events?snapshot=true"))
+                .headers(AS_STREAM);
         if (headers.length > 0) request.headers(headers);
         try {
             var stream = server.http.send(request.build(), HttpResponse.BodyHandlers.ofLines());

@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
         name = "evidence",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Runs a drill for each kind of fault, and measures how long clients wait when a node" + " fails. Prints a page of documentation.")
+        description = "Runs a drill for each kind of fault, and measures how long clients wait when a node"
+                + " fails. Prints a page of documentation.")
 public final class Evidence implements Callable<Integer> {
     @Option(
             names = "--part",
@@ -39,13 +40,13 @@ public final class Evidence implements Callable<Integer> {
             description = "Duration of each drill (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
-    @Option(names = "--at-once", defaultValue = "2", description = "Number of parallel drills (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--at-once",
+            defaultValue = "2",
+            description = "Number of parallel drills (default: ${DEFAULT-VALUE}).")
     private int atOnce;
 
-    @Option(
-            names = "--seed",
-            defaultValue = "42",
-            description = "Seed of the faults (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seed", defaultValue = "42", description = "Seed of the faults (default: ${DEFAULT-VALUE}).")
     private long seed;
 
     @Option(
@@ -77,7 +78,10 @@ public final class Evidence implements Callable<Integer> {
             description = "Number of rolling restarts (default: ${DEFAULT-VALUE}).")
     private int rolls;
 
-    @Option(names = {"--observe", "--look-on"}, defaultValue = "15", description = "Seconds to measure after each failure (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = {"--observe", "--look-on"},
+            defaultValue = "15",
+            description = "Seconds to measure after each failure (default: ${DEFAULT-VALUE}).")
     private int observationTime;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Additional settings of the nodes.")

@@ -23,7 +23,10 @@ enum Failure {
     STOP_OLDEST(
             "graceful stop of the oldest node", 0, Duration.ofMillis(500), victim -> List.of(Fault.terminate(victim))),
     STOP_YOUNGEST(
-            "graceful stop of the youngest node", 2, Duration.ofMillis(500), victim -> List.of(Fault.terminate(victim)));
+            "graceful stop of the youngest node",
+            2,
+            Duration.ofMillis(500),
+            victim -> List.of(Fault.terminate(victim)));
 
     private final String title;
     private final int victimByAge;

@@ -94,7 +94,8 @@ final class Page {
                 "is not a 200. The *worst answer* is the longest that a request waited, the *gap* the longest that one entity went");
         out.println(
                 "without an acknowledgement, the tenth of a second between its requests included. A frozen node and a");
-        out.println("lost host keep the lock of their data folder, so the other nodes detect them only by missing responses.");
+        out.println(
+                "lost host keep the lock of their data folder, so the other nodes detect them only by missing responses.");
         out.println();
         out.println(
                 "| failure | runs | requests | failed | worst answer: median, worst | longest gap: median, worst | wanted |");

@@ -80,6 +80,7 @@ public final class CodecTarget {
         CODECS.readJson(json, shape, ours);
         var theirs = message.newBuilderForType();
         JsonFormat.parser().merge(new String(json, StandardCharsets.UTF_8), theirs);
-        if (!ours.build().equals(theirs.build())) throw new AssertionError("the written JSON is parsed as a different message");
+        if (!ours.build().equals(theirs.build()))
+            throw new AssertionError("the written JSON is parsed as a different message");
     }
 }

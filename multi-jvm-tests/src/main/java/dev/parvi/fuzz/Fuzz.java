@@ -47,7 +47,10 @@ public final class Fuzz implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "3600", description = "Maximum duration (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--seed", defaultValue = "0", description = "Seed of the random numbers; 0 for a new one in each run.")
+    @Option(
+            names = "--seed",
+            defaultValue = "0",
+            description = "Seed of the random numbers; 0 for a new one in each run.")
     private long seed;
 
     @Option(
@@ -56,7 +59,10 @@ public final class Fuzz implements Callable<Integer> {
             description = "Folder for inputs that caused a finding (default: ${DEFAULT-VALUE}).")
     private Path findings = Path.of("findings");
 
-    @Option(names = "--canary", hidden = true, description = "A word that counts as a finding, to verify that findings are reported.")
+    @Option(
+            names = "--canary",
+            hidden = true,
+            description = "A word that counts as a finding, to verify that findings are reported.")
     private String canary = "";
 
     public static void main(String[] arguments) {

@@ -29,7 +29,8 @@ class EvidenceIT {
     void clients_of_the_other_nodes_see_no_error_when_one_is_killed() {
         var longTimeout = List.of("--set", "parvi.http.request-timeout=25s");
         try (var measuredCluster = MeasuredCluster.of(TestCluster.startInOneJvm(folder, 3, longTimeout))) {
-            requireNoError("kill of the oldest node", measuredCluster.measure(Failure.KILL_OLDEST, Duration.ofSeconds(5)));
+            requireNoError(
+                    "kill of the oldest node", measuredCluster.measure(Failure.KILL_OLDEST, Duration.ofSeconds(5)));
         }
     }
 
@@ -37,7 +38,8 @@ class EvidenceIT {
     @Test
     void clients_of_the_other_nodes_see_no_error_when_one_is_killed_or_all_are_replaced() {
         try (var measuredCluster = MeasuredCluster.start(folder, List.of("--set", "parvi.node.drain.notice=5s"))) {
-            requireNoError("kill -9 of the oldest node", measuredCluster.measure(Failure.KILL_OLDEST, OBSERVATION_TIME));
+            requireNoError(
+                    "kill -9 of the oldest node", measuredCluster.measure(Failure.KILL_OLDEST, OBSERVATION_TIME));
             requireNoError("rolling restart", measuredCluster.roll());
         }
     }
@@ -76,7 +78,8 @@ class EvidenceIT {
         assertThat(drill.lost() + drill.twice() + drill.others()).isZero();
         var control = Objects.requireNonNull(rows.get(1).outcome());
         assertThat(control.lost() + control.twice()).isPositive();
-        assertThat(control.sentences()).anyMatch(sentence -> sentence.matches("(?s).*account/\\S+ .*was acknowledged .*"));
+        assertThat(control.sentences())
+                .anyMatch(sentence -> sentence.matches("(?s).*account/\\S+ .*was acknowledged .*"));
         assertThat(reportOfTheControl()).contains("<h1>Failed</h1>", " was acknowledged ");
         assertThat(Files.readString(folder.resolve("scale.html"))).contains("<h1>Passed</h1>", "add D E", "remove D E");
     }

@@ -55,7 +55,8 @@ final class ClusterKitIT {
         cluster.note("end of the test");
 
         var timeLine = cluster.timeLine(10_000);
-        assertThat(timeLine).containsSubsequence("ready: A, B, C", "kill A", "restart A", "terminate C", "end of the test");
+        assertThat(timeLine)
+                .containsSubsequence("ready: A, B, C", "kill A", "restart A", "terminate C", "end of the test");
         assertThat(timeLine).containsPattern("(?m)^\\S+  A    INFO ").containsPattern("(?m)^\\S+  C    INFO ");
         assertThat(timeLine.lines().skip(1).filter(line -> line.matches("\\d\\d:.*")))
                 .isSorted();
@@ -72,7 +73,8 @@ final class ClusterKitIT {
         await().atMost(TIMEOUT).until(() -> !cluster.node("A").isAlive());
         assertThat(depositWithRetries(cluster, "C", "k1")).isEqualTo("1");
         for (var n = 2; n <= 20; n++)
-            assertThat(depositWithRetries(cluster, n % 2 == 0 ? "B" : "C", "k" + n)).isEqualTo("" + n);
+            assertThat(depositWithRetries(cluster, n % 2 == 0 ? "B" : "C", "k" + n))
+                    .isEqualTo("" + n);
         cluster.apply(Fault.heal());
         cluster.apply(Fault.restart("A"));
         assertThat(depositWithRetries(cluster, "A", "k21")).isEqualTo("21");

@@ -82,14 +82,18 @@ final class DiskScenario {
     void failed_disk_writes_are_not_acknowledged(TestCluster cluster) throws IOException {
         var driver = loaded(cluster);
         cluster.apply(Fault.slowDisk(Duration.ofMillis(10)));
-        assertThat(answers(cluster, LONG_TIMEOUT)).as("a slow disk only delays answers").containsOnly(200);
+        assertThat(answers(cluster, LONG_TIMEOUT))
+                .as("a slow disk only delays answers")
+                .containsOnly(200);
         cluster.apply(Fault.mendDisk());
 
         cluster.apply(Fault.fillDisk());
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(deposit(cluster, "A", SHORT).statusCode()).isIn(RETRYABLE));
-        assertThat(answers(cluster, SHORT)).as("neither a success nor an internal error").isSubsetOf(RETRYABLE);
+        assertThat(answers(cluster, SHORT))
+                .as("neither a success nor an internal error")
+                .isSubsetOf(RETRYABLE);
         for (var node : cluster.nodes())
             assertThat(TestNode.send("GET", node.url() + "/account/e0", "").statusCode())
                     .isEqualTo(200);

@@ -192,8 +192,9 @@ class FreezeAndCutScenario {
     }
 
     private Evidence judge(String what, List<String> violations, Map<String, Long> restarted) throws IOException {
-        var twice =
-                violations.stream().filter(violation -> violation.startsWith("twice: ")).count();
+        var twice = violations.stream()
+                .filter(violation -> violation.startsWith("twice: "))
+                .count();
         var gone = history.gone(restarted);
         var refused = refusedAtTheStaleOwner();
         System.out.printf(

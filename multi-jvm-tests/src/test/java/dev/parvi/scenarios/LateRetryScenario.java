@@ -21,7 +21,8 @@ class LateRetryScenario {
     void a_late_retry_gets_the_first_answer_and_changes_nothing() throws IOException {
         String generatedKey;
         try (var node = TestNode.start(data).awaitReady()) {
-            generatedKey = deposit(node, "").headers().firstValue("Idempotency-Key").orElseThrow();
+            generatedKey =
+                    deposit(node, "").headers().firstValue("Idempotency-Key").orElseThrow();
             for (var n = 1; n < COMMANDS; n++)
                 assertThat(deposit(node, "k" + n).statusCode()).isEqualTo(200);
             assertReplayed(node, "k1", 2);

@@ -74,7 +74,9 @@ class MixedReleasesScenario {
         var acknowledged = 0L;
         for (var client : clients) {
             client.join(TIMEOUT.toMillis());
-            assertThat(client.isAlive()).as("the outcome of a command is unknown").isFalse();
+            assertThat(client.isAlive())
+                    .as("the outcome of a command is unknown")
+                    .isFalse();
             assertThat(client.acknowledged).isPositive();
             acknowledged += client.acknowledged;
             var doubled = await().atMost(TIMEOUT)

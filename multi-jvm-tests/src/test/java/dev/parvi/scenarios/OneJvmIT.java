@@ -63,7 +63,9 @@ final class OneJvmIT {
                 .containsSubsequence("ready: A, B, C", "terminate A", "restart A B", "ready: A, B, C, D", "remove D");
         for (var node : List.of("A", "B", "C", "D"))
             assertThat(timeLine).containsPattern("(?m)^\\S+  " + node + "    INFO ");
-        assertThat(timeLine).as("only B ended without leaving the cluster").containsOnlyOnce("is gone; its entities move");
+        assertThat(timeLine)
+                .as("only B ended without leaving the cluster")
+                .containsOnlyOnce("is gone; its entities move");
     }
 
     @Test
@@ -130,8 +132,7 @@ final class OneJvmIT {
     /** The negative control: data that is only in the memory of a node is lost with it, and the same checks must detect that. */
     @Test
     @ClusterTest(nodes = 2, inOneJvm = true, settings = "parvi.persistence.store=memory:")
-    void without_a_durable_store_a_killed_node_loses_acknowledged_commands(TestCluster cluster)
-            throws IOException {
+    void without_a_durable_store_a_killed_node_loses_acknowledged_commands(TestCluster cluster) throws IOException {
         var history = new History();
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
         awaitMore(history);
@@ -219,7 +220,8 @@ final class OneJvmIT {
         var failure = failuresOf(Failing.class).get(0);
         assertThat(failure).hasMessage("on purpose");
         var timeLine = Throwables.getStackTrace(failure);
-        assertThat(timeLine).containsSubsequence("cluster of A, B, data and logs in ", "ready: A, B", "kill A", "is gone");
+        assertThat(timeLine)
+                .containsSubsequence("cluster of A, B, data and logs in ", "ready: A, B", "kill A", "is gone");
         assertThat(Failing.threads)
                 .anyMatch(thread -> thread.startsWith("relay-to-B"))
                 .contains("node-B-main");

@@ -131,10 +131,11 @@ final class TracesIT {
 
         await().atMost(Duration.ofSeconds(180))
                 .until(() -> measured.stream()
-                                .anyMatch(of -> node(of.getResource()).equals("asked") && hasMetric(of, "parvi.requests"))
-                        && measured.stream()
                                 .anyMatch(
-                                        of -> node(of.getResource()).equals("other") && hasMetric(of, "parvi.node.ready")));
+                                        of -> node(of.getResource()).equals("asked") && hasMetric(of, "parvi.requests"))
+                        && measured.stream()
+                                .anyMatch(of ->
+                                        node(of.getResource()).equals("other") && hasMetric(of, "parvi.node.ready")));
     }
 
     private static boolean hasMetric(ResourceMetrics of, String name) {

@@ -67,7 +67,8 @@ final class Viewers implements AutoCloseable {
             var viewer = "v" + random.nextInt(viewers);
             var key = Thread.currentThread().getName() + "-" + n;
             watch(viewer, key);
-            if (random.nextInt(4) == 0) deletions.acknowledgedAmong(viewer).ifPresent(earlier -> watch(viewer, earlier));
+            if (random.nextInt(4) == 0)
+                deletions.acknowledgedAmong(viewer).ifPresent(earlier -> watch(viewer, earlier));
             pause(Duration.ofMillis(10));
         }
     }

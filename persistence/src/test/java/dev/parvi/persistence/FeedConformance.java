@@ -57,7 +57,8 @@ abstract class FeedConformance extends ListConformance {
         for (var max : List.of(1, 2, 7, 1_000)) {
             var reader = FeedReader.from(store, "", max);
             readUntil(reader, () -> reader.events() == 7 * (4 + 2));
-            assertDelivered(reader, IntStream.range(0, 7).mapToObj(n -> "e/" + n).toList());
+            assertDelivered(
+                    reader, IntStream.range(0, 7).mapToObj(n -> "e/" + n).toList());
         }
     }
 

@@ -95,7 +95,9 @@ public final class FeedReader {
 
     /** Returns all events, sorted by entity. */
     public List<StoredEvent> delivered() {
-        return delivered.keySet().stream().flatMap(entity -> delivered(entity).stream()).toList();
+        return delivered.keySet().stream()
+                .flatMap(entity -> delivered(entity).stream())
+                .toList();
     }
 
     public List<Long> revisions(String entity) {
@@ -104,7 +106,8 @@ public final class FeedReader {
 
     /** An event may occur repeatedly, but must not change. */
     private void receive(StoredEvent event) {
-        var before = delivered.computeIfAbsent(event.entity(), entity -> new LinkedHashMap<>())
+        var before = delivered
+                .computeIfAbsent(event.entity(), entity -> new LinkedHashMap<>())
                 .putIfAbsent(event.revision(), event);
         if (before == null) events++;
         else assertThat(event).isEqualTo(before);

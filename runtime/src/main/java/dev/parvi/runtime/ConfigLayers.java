@@ -108,8 +108,9 @@ public final class ConfigLayers {
                         && !OF_KUBERNETES
                                 .matcher(variable.getKey() + "=" + variable.getValue())
                                 .matches())
-                .map(variable -> "The environment variable " + variable.getKey() + " is not a setting and has no effect;"
-                        + " did you mean " + Spelling.nearest(variable.getKey(), settings) + "?")
+                .map(variable ->
+                        "The environment variable " + variable.getKey() + " is not a setting and has no effect;"
+                                + " did you mean " + Spelling.nearest(variable.getKey(), settings) + "?")
                 .sorted()
                 .toList();
     }

@@ -30,7 +30,11 @@ final class GracefulShutdown {
     private volatile boolean hasBegun;
 
     GracefulShutdown(
-            ActorSystem system, NodeSettings settings, Readiness readiness, ShardedEntities entities, HttpApiServer httpServer) {
+            ActorSystem system,
+            NodeSettings settings,
+            Readiness readiness,
+            ShardedEntities entities,
+            HttpApiServer httpServer) {
         this.system = system;
         this.settings = settings;
         this.readiness = readiness;

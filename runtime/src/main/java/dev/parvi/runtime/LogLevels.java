@@ -52,7 +52,9 @@ final class LogLevels {
                     "The body must be one of " + String.join(", ", LEVELS) + ", but is \"" + level + "\".");
         if (!NAME.matcher(request.rest()).matches())
             return Answer.problem(
-                    400, "invalid-logger", "A logger name must be a class or package name, such as dev.parvi.sharding.");
+                    400,
+                    "invalid-logger",
+                    "A logger name must be a class or package name, such as dev.parvi.sharding.");
         var isRoot = request.rest().equalsIgnoreCase(Logger.ROOT_LOGGER_NAME);
         if (isRoot && level.equals("inherited"))
             return Answer.problem(400, "invalid-level", "The root logger cannot inherit a level.");

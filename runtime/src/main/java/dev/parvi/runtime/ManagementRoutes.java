@@ -55,7 +55,10 @@ final class ManagementRoutes {
         server.on("GET", "/ready", this::ready)
                 .on("GET", "/alive", this::alive)
                 .on("GET", "/status", this::status)
-                .on("GET", "/metrics", () -> Answer.text(200, METRICS, node.metrics().text()))
+                .on(
+                        "GET",
+                        "/metrics",
+                        () -> Answer.text(200, METRICS, node.metrics().text()))
                 .on("POST", "/drain", this::drain)
                 .on("GET", "/bootstrap/seed-nodes", this::seedNodes);
     }

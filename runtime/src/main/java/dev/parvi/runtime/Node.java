@@ -48,7 +48,8 @@ public final class Node {
      * @throws StartFailure for problems that the user can fix
      */
     public static String openApi(Config config, List<Entity<?, ?>> entities) {
-        return HttpApiServer.openApi(NodeStarter.types(entities), NodeSettings.reading(() -> HttpSettings.from(config)));
+        return HttpApiServer.openApi(
+                NodeStarter.types(entities), NodeSettings.reading(() -> HttpSettings.from(config)));
     }
 
     /** Waits until entities respond. Throws {@link StartFailure} if this takes longer than {@code give-up-after}. */

@@ -11,10 +11,10 @@ import org.apache.pekko.discovery.ServiceDiscovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
+import scala.concurrent.Future$;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
-import scala.concurrent.Future$;
 
 /** The discovery method {@code parvi}. Finds contact points as configured, or in the data folder if nothing is configured. */
 final class NodeDiscovery extends ServiceDiscovery {

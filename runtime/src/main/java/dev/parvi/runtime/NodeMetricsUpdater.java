@@ -31,7 +31,12 @@ final class NodeMetricsUpdater {
     private final EventStore store;
     private final HttpApiServer httpServer;
 
-    private NodeMetricsUpdater(Cluster cluster, Readiness readiness, ShardedEntities entities, EventStore store, HttpApiServer httpServer) {
+    private NodeMetricsUpdater(
+            Cluster cluster,
+            Readiness readiness,
+            ShardedEntities entities,
+            EventStore store,
+            HttpApiServer httpServer) {
         this.cluster = cluster;
         this.readiness = readiness;
         this.entities = entities;
@@ -41,9 +46,14 @@ final class NodeMetricsUpdater {
 
     /** Starts the updates, which continue until the result is closed. */
     static PeriodicTask start(
-            Cluster cluster, Readiness readiness, ShardedEntities entities, EventStore store, HttpApiServer httpServer) {
+            Cluster cluster,
+            Readiness readiness,
+            ShardedEntities entities,
+            EventStore store,
+            HttpApiServer httpServer) {
         var updater = new NodeMetricsUpdater(cluster, readiness, entities, store, httpServer);
-        return PeriodicTask.every(INTERVAL, "parvi-metrics-updater", updater::update, LoggerFactory.getLogger(NodeMetricsUpdater.class));
+        return PeriodicTask.every(
+                INTERVAL, "parvi-metrics-updater", updater::update, LoggerFactory.getLogger(NodeMetricsUpdater.class));
     }
 
     private void update() {

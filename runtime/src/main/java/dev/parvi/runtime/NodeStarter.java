@@ -111,10 +111,19 @@ final class NodeStarter {
             var journal = EventStoreExtension.of(system.get());
             journal.checkSnapshots(served);
             var sharded = ShardedEntities.start(system.get(), served, all.sharding(), journal.outcomes());
-            var httpServer = HttpApiServer.start(system.get(), shown, sharded, new NodeHistory(journal, sharded), http, signIn)
+            var httpServer = HttpApiServer.start(
+                            system.get(), shown, sharded, new NodeHistory(journal, sharded), http, signIn)
                     .join();
             var components = new NodeComponents(
-                    settings, system.get(), management, metrics.join(), store, sharded, httpServer, names(shown), unserved);
+                    settings,
+                    system.get(),
+                    management,
+                    metrics.join(),
+                    store,
+                    sharded,
+                    httpServer,
+                    names(shown),
+                    unserved);
             var starter = new NodeStarter(components);
             starter.termination.thenRun(signIn::close);
             var positions = new ConsumerAdmin(consumers, store);
@@ -218,9 +227,11 @@ final class NodeStarter {
 
     private void startPeriodicTasks(MemberDirectory directory, ConsumerAdmin positions) {
         termination.thenRun(ProcessCrashDetector.start(() -> localNodes(directory.takeCrashed()), system)::close);
-        termination.thenRun(StaleLockBreaker.start(() -> store.stats().stalled(), () -> neighbours(directory), system)::close);
+        termination.thenRun(
+                StaleLockBreaker.start(() -> store.stats().stalled(), () -> neighbours(directory), system)::close);
         termination.thenRun(NodeMetricsUpdater.start(cluster, readiness, entities, store, httpServer)::close);
-        termination.thenRun(PeriodicTask.every(COUNT_INTERVAL, "parvi-shard-counter", entities::countShards, LOG)::close);
+        termination.thenRun(
+                PeriodicTask.every(COUNT_INTERVAL, "parvi-shard-counter", entities::countShards, LOG)::close);
         termination.thenRun(ConsumerLag.start(cluster, positions)::close);
     }
 

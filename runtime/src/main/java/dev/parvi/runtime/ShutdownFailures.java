@@ -8,9 +8,7 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 final class ShutdownFailures {
     private static final Map<CoordinatedShutdown.Reason, StartFailure> BY_REASON = Map.of(
             CoordinatedShutdown.actorSystemTerminateReason(),
-            StartFailure.of(
-                    StartFailure.Exit.FAULT,
-                    "The node stopped after a fatal error; see the output above."),
+            StartFailure.of(StartFailure.Exit.FAULT, "The node stopped after a fatal error; see the output above."),
             CoordinatedShutdown.clusterDowningReason(),
             StartFailure.of(
                     StartFailure.Exit.REMOVED,

@@ -60,7 +60,8 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     public void requireAlive() {
-        if (!isAlive()) throw new AssertionError("ended with " + process.exitValue() + "; its output was\n" + out() + err());
+        if (!isAlive())
+            throw new AssertionError("ended with " + process.exitValue() + "; its output was\n" + out() + err());
     }
 
     public int awaitExit(Duration atMost) throws InterruptedException {

@@ -51,8 +51,7 @@ class ConfigLayersTest {
         "100, local, 8584ms, default for 100 nodes",
         "10, production, 8584ms, default for 10 nodes"
     })
-    void larger_clusters_wait_longer_for_gossip_to_spread(
-            String nodes, String overlay, String time, String origin) {
+    void larger_clusters_wait_longer_for_gossip_to_spread(String nodes, String overlay, String time, String origin) {
         var layers = ConfigLayers.of(
                 Map.of(), List.of(), Map.of("parvi.node.formation.nodes", nodes, "parvi.node.overlay", overlay));
         assertThat(layers.settings())

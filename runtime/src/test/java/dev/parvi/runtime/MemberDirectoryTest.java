@@ -55,13 +55,16 @@ class MemberDirectoryTest {
             var crashed = directory.join(THERE);
             assertThat(directory.takeCrashed()).isEmpty();
             crashed.abandon();
-            assertThat(directory.takeCrashed()).as("crashes reported to the node itself").isEmpty();
+            assertThat(directory.takeCrashed())
+                    .as("crashes reported to the node itself")
+                    .isEmpty();
             var together = new CountDownLatch(4);
             var reported = IntStream.range(0, 4)
                     .mapToObj(node -> CompletableFuture.supplyAsync(
                             () -> takeCrashed(together), command -> new Thread(command).start()))
                     .toList();
-            assertThat(reported.stream().flatMap(found -> found.join().stream())).containsExactly(THERE);
+            assertThat(reported.stream().flatMap(found -> found.join().stream()))
+                    .containsExactly(THERE);
             assertThat(directory.live()).isEmpty();
         }
     }

@@ -151,7 +151,8 @@ class NodeSettingsTest {
         both.put("parvi.node.formation.nodes", "3");
         both.put("parvi.node.formation.contact-points", "[\"a:1\"]");
         assertThat(refusal(both))
-                .startsWith("parvi.node.formation.contact-points and parvi.node.formation." + key + " each specify where");
+                .startsWith(
+                        "parvi.node.formation.contact-points and parvi.node.formation." + key + " each specify where");
     }
 
     @Test

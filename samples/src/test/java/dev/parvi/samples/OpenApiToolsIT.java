@@ -140,7 +140,8 @@ final class OpenApiToolsIT {
                     File.pathSeparator, jars(false).stream().map(Path::toString).toList());
             var options = List.of("-proc:none", "-nowarn", "-d", classes.toString(), "-cp", classPath);
             var diagnostics = new StringWriter();
-            var isDone = compiler.getTask(diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(all))
+            var isDone = compiler.getTask(
+                            diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(all))
                     .call();
             assertThat(isDone).as(diagnostics.toString()).isTrue();
         }

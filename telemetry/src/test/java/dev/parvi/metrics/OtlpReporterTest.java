@@ -95,7 +95,8 @@ class OtlpReporterTest {
         type.onTaken(TimeUnit.MICROSECONDS.toNanos(500));
         type.onTaken(TimeUnit.MILLISECONDS.toNanos(50));
         type.onStarted();
-        awaitDelivered("parvi.entities.live", "told", metric -> metric.getGauge().getDataPointsCount() > 0);
+        awaitDelivered(
+                "parvi.entities.live", "told", metric -> metric.getGauge().getDataPointsCount() > 0);
         // Recorded in a later interval.
         type.onTaken(TimeUnit.MILLISECONDS.toNanos(200));
 

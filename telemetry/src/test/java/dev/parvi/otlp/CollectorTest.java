@@ -33,7 +33,8 @@ class CollectorTest {
     @Test
     void a_node_is_identified_by_its_name() {
         var attributes = Collector.introduce("n1", "1.2").getAttributes();
-        assertThat(attributes.get(AttributeKey.stringKey("service.instance.id"))).isEqualTo("n1");
+        assertThat(attributes.get(AttributeKey.stringKey("service.instance.id")))
+                .isEqualTo("n1");
         assertThat(attributes.get(AttributeKey.stringKey("service.version"))).isEqualTo("1.2");
         assertThat(attributes.get(AttributeKey.stringKey("service.name"))).isEqualTo("parvi");
     }

@@ -196,7 +196,8 @@ final class JsonDecoder {
         for (var name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
             var field = shape.field(name);
             if (field == null) throw new BadValue("unknown field; " + shape.fieldNames());
-            if (seen.get(field.ordinal())) throw new BadValue("duplicate field: it is already set under its other name");
+            if (seen.get(field.ordinal()))
+                throw new BadValue("duplicate field: it is already set under its other name");
             seen.set(field.ordinal());
             if (parser.nextToken() == JsonToken.VALUE_NULL && !takesNull(field)) continue;
             requireOneOf(field.descriptor(), message);

@@ -66,7 +66,8 @@ class JsonCodecTest {
     }
 
     @Property(tries = 500)
-    void each_codec_reads_the_output_of_the_other(@ForAll("messages") Everything message) throws InvalidProtocolBufferException {
+    void each_codec_reads_the_output_of_the_other(@ForAll("messages") Everything message)
+            throws InvalidProtocolBufferException {
         assertThat(theirs(ours(message))).isEqualTo(message);
         assertThat(ours(theirs(message))).isEqualTo(message);
         assertThat(ours(ours(message))).isEqualTo(message);

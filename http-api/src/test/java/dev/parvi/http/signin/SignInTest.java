@@ -254,7 +254,8 @@ class SignInTest {
 
     @Test
     void forged_key_ids_do_not_flood_the_identity_provider() throws JOSEException {
-        var longIntervals = new KeyRefresh.Intervals(Duration.ofMinutes(5), Duration.ofMinutes(5), Duration.ofMillis(500));
+        var longIntervals =
+                new KeyRefresh.Intervals(Duration.ofMinutes(5), Duration.ofMinutes(5), Duration.ofMillis(500));
         try (var provider = new IdentityProvider();
                 var signIn = SignIn.start(settings(provider.settings()), longIntervals)) {
             find(signIn, provider.token("alice"));

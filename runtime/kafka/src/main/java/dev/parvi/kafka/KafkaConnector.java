@@ -12,8 +12,6 @@ public final class KafkaConnector implements Connector {
     @Override
     public Optional<Connection> of(Config config, HttpSettings http, List<Entity<?, ?>> entities) {
         var settings = KafkaSettings.from(config);
-        return settings.isUsed()
-                ? Optional.of(new KafkaConnection(settings, http, entities))
-                : Optional.empty();
+        return settings.isUsed() ? Optional.of(new KafkaConnection(settings, http, entities)) : Optional.empty();
     }
 }

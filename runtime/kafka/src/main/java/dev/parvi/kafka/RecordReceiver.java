@@ -38,9 +38,7 @@ final class RecordReceiver implements Runnable {
                 try (var membership = group.get()) {
                     while (!isStopped(Duration.ZERO)) membership.advance();
                 } catch (KafkaException failure) {
-                    LOG.warn(
-                            "Kafka records cannot be received; retrying: {}",
-                            KafkaFailures.explain(failure));
+                    LOG.warn("Kafka records cannot be received; retrying: {}", KafkaFailures.explain(failure));
                     if (isStopped(PAUSE)) return;
                 } catch (RuntimeException | Error failure) {
                     LOG.warn("Kafka records cannot be received; retrying", failure);

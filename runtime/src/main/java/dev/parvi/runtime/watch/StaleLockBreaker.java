@@ -38,7 +38,8 @@ public final class StaleLockBreaker {
      * @param stalled the duration of this node's current write
      * @param liveNodes the nodes on this machine whose processes exist, including frozen ones
      */
-    public static PeriodicTask start(Supplier<Duration> stalled, Supplier<List<LocalNode>> liveNodes, ActorSystem system) {
+    public static PeriodicTask start(
+            Supplier<Duration> stalled, Supplier<List<LocalNode>> liveNodes, ActorSystem system) {
         var breaker = new StaleLockBreaker(stalled, liveNodes, Cluster.get(system));
         return PeriodicTask.every(INTERVAL, "parvi-stale-lock-breaker", breaker::check, LOG);
     }

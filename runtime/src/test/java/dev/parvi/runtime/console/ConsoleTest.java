@@ -173,7 +173,8 @@ class ConsoleTest {
             new Console(
                             new ConsoleSettings(commands),
                             "1.2",
-                            URI.create("http://127.0.0.1:" + clientApi.getAddress().getPort()),
+                            URI.create(
+                                    "http://127.0.0.1:" + clientApi.getAddress().getPort()),
                             TlsSettings.NONE)
                     .addTo(server);
             server.start();

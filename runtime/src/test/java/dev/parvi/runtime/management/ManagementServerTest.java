@@ -68,7 +68,8 @@ class ManagementServerTest {
         "DELETE /quick, 405, accepts only",
         "GET /none, 404, 'the routes are /any/**, /fails, /large, /one/*, /quick, /ready, /slow'",
     })
-    void an_unknown_route_is_rejected_with_the_existing_ones(String line, int status, String expected) throws IOException {
+    void an_unknown_route_is_rejected_with_the_existing_ones(String line, int status, String expected)
+            throws IOException {
         assertThat(send(line, "", "")).startsWith("HTTP/1.1 " + status).contains(expected);
     }
 

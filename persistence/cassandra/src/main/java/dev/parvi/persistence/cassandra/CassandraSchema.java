@@ -79,8 +79,9 @@ final class CassandraSchema {
 
     private void refuseNewer(int version) {
         if (version > VERSION)
-            throw new UnusableStore("the keyspace " + keyspace + " has schema version " + version
-                    + ", but this release supports up to " + VERSION + ": use the release that wrote it, or a newer one");
+            throw new UnusableStore(
+                    "the keyspace " + keyspace + " has schema version " + version + ", but this release supports up to "
+                            + VERSION + ": use the release that wrote it, or a newer one");
     }
 
     private void createKeyspace() {

@@ -199,10 +199,7 @@ final class ConditionalWrites {
 
     private PartitionState after(String entity, PartitionState tail, List<Row> added) {
         if (tail.cas().isPlain() && added.isEmpty())
-            LOG.info(
-                    "{}: the append from revision {} on never reached a quorum and is discarded",
-                    entity,
-                    tail.from());
+            LOG.info("{}: the append from revision {} on never reached a quorum and is discarded", entity, tail.from());
         return tail.takenOver(!added.isEmpty(), fences.self());
     }
 }

@@ -50,7 +50,9 @@ final class Deletions {
     /** Creates a partition without events. */
     private CompletableFuture<Boolean> begin(String entity, PartitionState next) {
         return conditionalWrites.agree(
-                entity, next, cql.agree(entity, next, next.afterConditionalWrite(false, next.deleted(), fences.self())));
+                entity,
+                next,
+                cql.agree(entity, next, next.afterConditionalWrite(false, next.deleted(), fences.self())));
     }
 
     /**

@@ -57,12 +57,14 @@ final class EntityFeedReader {
 
     private CompletableFuture<FeedChunk> readChunk(Part part, int max, int tries) {
         if (tries > TRIES_MAX)
-            return CompletableFuture.failedFuture(new NotServing("other nodes take over " + part.entity + " continuously"));
+            return CompletableFuture.failedFuture(
+                    new NotServing("other nodes take over " + part.entity + " continuously"));
         var reading = new Reading(part, max);
         return read(reading)
                 .thenCompose(done -> isCertain(reading))
-                .thenCompose(isCertain ->
-                        isCertain ? CompletableFuture.completedFuture(reading.toChunk()) : readChunk(part, max, tries + 1));
+                .thenCompose(isCertain -> isCertain
+                        ? CompletableFuture.completedFuture(reading.toChunk())
+                        : readChunk(part, max, tries + 1));
     }
 
     private CompletableFuture<Boolean> isCertain(Reading reading) {

@@ -70,7 +70,8 @@ final class Fences {
         this.timer = timer;
         this.check = new SingleFlight<>(this::findFences, timer);
         this.lastCheck = clocks.now();
-        timer.scheduleWithFixedDelay(this::check, CHECK_INTERVAL.toMillis(), CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(
+                this::check, CHECK_INTERVAL.toMillis(), CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Returns the id of this store. A store that is reopened gets a new id. */

@@ -229,7 +229,8 @@ final class Lists implements ListStore {
     }
 
     private static <T> CompletableFuture<T> contract(CompletableFuture<T> result) {
-        return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(RequestFailure.toContract(failure)));
+        return result.exceptionallyCompose(
+                failure -> CompletableFuture.failedFuture(RequestFailure.toContract(failure)));
     }
 
     /** The part of a range that is in one partition. */

@@ -171,8 +171,9 @@ final class Requests implements AutoCloseable {
 
     private void note(@Nullable Throwable failure) {
         // Replicas report a failed read at once, for example if they would have to skip too many deleted rows.
-        var isAnswer =
-                failure == null || RequestFailure.isAnswer(unwrap(failure)) || unwrap(failure) instanceof ReadFailureException;
+        var isAnswer = failure == null
+                || RequestFailure.isAnswer(unwrap(failure))
+                || unwrap(failure) instanceof ReadFailureException;
         if (isAnswer) breaker.onAnswer();
         else breaker.onNoResponse(System.nanoTime());
     }

@@ -1,8 +1,8 @@
 package dev.parvi.persistence.pekkojournal;
 
+import dev.parvi.persistence.pekkojournal.JournalFinding.ClassifiedRow;
 import dev.parvi.persistence.pekkojournal.JournalFinding.Contested;
 import dev.parvi.persistence.pekkojournal.JournalFinding.Gap;
-import dev.parvi.persistence.pekkojournal.JournalFinding.ClassifiedRow;
 import dev.parvi.persistence.pekkojournal.JournalReport.Progress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -125,7 +125,8 @@ final class PartialStallIT {
                 + slowest(came).toMillis() + " ms";
     }
 
-    private static String freezeAll(CassandraServers servers, EventStore store, SteadyLoad load, FirstAppends firstAppends)
+    private static String freezeAll(
+            CassandraServers servers, EventStore store, SteadyLoad load, FirstAppends firstAppends)
             throws InterruptedException {
         // All lazily started threads are running by now.
         for (var n = 0; n < CLIENTS; n++) new StoreClient(store).records("load/" + n + "-0");

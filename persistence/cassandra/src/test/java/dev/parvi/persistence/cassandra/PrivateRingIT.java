@@ -156,7 +156,9 @@ final class PrivateRingIT {
     private static void keytool(String... arguments) throws IOException, InterruptedException {
         var program = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
         var command = Stream.of(
-                        Stream.of(program), Stream.of(arguments), Stream.of("-storetype", "PKCS12", "-storepass", PASSWORD))
+                        Stream.of(program),
+                        Stream.of(arguments),
+                        Stream.of("-storetype", "PKCS12", "-storepass", PASSWORD))
                 .flatMap(each -> each)
                 .toList();
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -21,7 +21,8 @@ final class RequestFailureTest {
 
     @Test
     void an_append_for_which_no_connection_was_free_was_never_sent() {
-        assertThat(RequestFailure.of(failed(new NodeUnavailableException(NODE)))).isEqualTo(RequestFailure.NOTHING_DONE);
+        assertThat(RequestFailure.of(failed(new NodeUnavailableException(NODE))))
+                .isEqualTo(RequestFailure.NOTHING_DONE);
         assertThat(RequestFailure.of(failed(new BusyConnectionException(1)))).isEqualTo(RequestFailure.NOTHING_DONE);
     }
 

@@ -39,8 +39,8 @@ final class ThreeCoordinators implements AutoCloseable {
     private static EventStore open(
             List<CassandraServers.Node> coordinators, String url, Duration skew, String... changes) {
         var longTimeouts = Stream.of("cassandra.request-timeout = 10s", "cassandra.resolve-timeout = 25s");
-        var config =
-                OneNode.config(url, Stream.concat(longTimeouts, Stream.of(changes)).toArray(String[]::new));
+        var config = OneNode.config(
+                url, Stream.concat(longTimeouts, Stream.of(changes)).toArray(String[]::new));
         return CassandraStore.open(
                 OneNode.settings(url), CassandraSettings.from(config), real -> through(coordinators, skew, real));
     }

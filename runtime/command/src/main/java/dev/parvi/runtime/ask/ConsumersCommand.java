@@ -122,7 +122,8 @@ public final class ConsumersCommand implements Callable<Integer> {
         private String send(ManagementClient node, String url, String consumer, ConsumersView known) {
             var name = ManagementClient.segment(consumer);
             if (reset != null) return node.post(url, "/consumers/reset/" + name, reset);
-            if (retry != null) return node.post(url, "/consumers/retry/" + name + ManagementClient.entityPath(retry), "");
+            if (retry != null)
+                return node.post(url, "/consumers/retry/" + name + ManagementClient.entityPath(retry), "");
             var path = ManagementClient.entityPath(String.valueOf(skip));
             return node.post(url, "/consumers/skip/" + name + path + "?revision=" + failed(known), "");
         }

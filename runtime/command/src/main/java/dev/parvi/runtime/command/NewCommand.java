@@ -53,7 +53,8 @@ final class NewCommand implements Runnable {
     public void run() {
         var name = String.valueOf(folder.getFileName());
         if (!name.matches(NAME))
-            throw StartFailure.usage("\"" + name + "\" cannot name a project: use lowercase letters, digits and hyphens.");
+            throw StartFailure.usage(
+                    "\"" + name + "\" cannot name a project: use lowercase letters, digits and hyphens.");
         var wanted = packageName.isEmpty() ? "com.example." + name.replaceAll("[-_]", "") : packageName;
         if (!SourceVersion.isName(wanted) || !wanted.equals(wanted.toLowerCase(Locale.ROOT)))
             throw StartFailure.usage("\"" + wanted + "\" is not a Java package name: set --package.");

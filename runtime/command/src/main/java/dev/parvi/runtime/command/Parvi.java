@@ -107,7 +107,8 @@ public final class Parvi {
     private static int onWrongOption(ParameterException failure, String[] arguments) {
         var command = failure.getCommandLine();
         var sentence = String.valueOf(failure.getMessage()).lines().findFirst().orElse("Invalid command");
-        printLine(command.getErr(), sentence + "; see " + command.getCommandSpec().qualifiedName() + " --help.");
+        printLine(
+                command.getErr(), sentence + "; see " + command.getCommandSpec().qualifiedName() + " --help.");
         return StartFailure.Exit.USAGE.code();
     }
 

@@ -148,7 +148,8 @@ class LoadCommandIT {
             var key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
             var isNew = keys.add(key);
             isSpecial = isNew && deposits.incrementAndGet() % EVERY == 0;
-            var isKept = (isNew || behaviour == Behaviour.IGNORES_KEYS) && !(isSpecial && behaviour == Behaviour.LOSES_WRITES);
+            var isKept = (isNew || behaviour == Behaviour.IGNORES_KEYS)
+                    && !(isSpecial && behaviour == Behaviour.LOSES_WRITES);
             if (isKept) balances.merge(account, 1L, Long::sum);
         }
         var body = "{\"balance\": \"%d\"}"

@@ -486,7 +486,8 @@ class EvolutionIT {
     }
 
     @Test
-    void a_node_refuses_to_misread_events_until_the_change_is_accepted_and_names_types_that_it_does_not_serve() throws Exception {
+    void a_node_refuses_to_misread_events_until_the_change_is_accepted_and_names_types_that_it_does_not_serve()
+            throws Exception {
         var swapped = Release.jar(folder, "confirmed = 3", "confirmed = 4", "released = 4", "released = 3");
         var data = Files.createDirectory(folder.resolve("data"));
         Files.copy(shared.resolve("parvi.db"), data.resolve("parvi.db"));

@@ -204,7 +204,9 @@ class NodeIT {
         assertThat(node.management("PUT", "/loggers/ROOT", "off").body()).contains("\"level\":\"off\"");
         var lines = child.out().lines().count();
         node.management("PUT", "/loggers/dev.parvi.sharding", "inherited");
-        assertThat(child.out().lines().count()).as("the number of log lines while logging is off").isEqualTo(lines);
+        assertThat(child.out().lines().count())
+                .as("the number of log lines while logging is off")
+                .isEqualTo(lines);
 
         var wrong = node.management("PUT", "/loggers/dev.parvi", "loud");
         assertThat(wrong.statusCode()).isEqualTo(400);

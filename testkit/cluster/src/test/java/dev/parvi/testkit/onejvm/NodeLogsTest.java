@@ -31,7 +31,9 @@ final class NodeLogsTest {
                     .satisfiesExactlyInAnyOrder(
                             line -> assertThat(line)
                                     .contains(
-                                            "\"node\":\"" + node + "\"", "\"level\":\"INFO\"", "logged by " + node + '"'),
+                                            "\"node\":\"" + node + "\"",
+                                            "\"level\":\"INFO\"",
+                                            "logged by " + node + '"'),
                             line -> assertThat(line).contains("logged by a thread of " + node),
                             line -> assertThat(line).contains("a warning of Pekko's"));
     }

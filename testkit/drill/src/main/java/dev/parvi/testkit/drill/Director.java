@@ -178,7 +178,10 @@ final class Director {
 
     private void noteReady(String lane, String what, long begun) {
         var seconds = (System.nanoTime() - begun) / 1e9;
-        log.note(DrillLog.Type.READY, lane, String.format(Locale.ROOT, "%s is ready, %.1f s after its start", what, seconds));
+        log.note(
+                DrillLog.Type.READY,
+                lane,
+                String.format(Locale.ROOT, "%s is ready, %.1f s after its start", what, seconds));
     }
 
     private void apply(Fault fault) throws InterruptedException {
@@ -193,7 +196,8 @@ final class Director {
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
         log.fault(fault.toString());
-        // Marked before the fault is applied, so that {@link #detectExits} does not report a node that ended on its own.
+        // Marked before the fault is applied, so that {@link #detectExits} does not report a node that ended on its
+        // own.
         nodeOf(Fault::kill, fault).or(() -> nodeOf(Fault::terminate, fault)).ifPresent(down::add);
         if (endsAll(fault)) down.addAll(names);
         var begun = System.nanoTime();

@@ -197,8 +197,7 @@ final class Report {
     }
 
     private void row(String startTag, String name, String value) {
-        add(startTag + "<td>" + escaped(name) + "</td><td>" + escaped(value)
-                + "</td></tr>\n");
+        add(startTag + "<td>" + escaped(name) + "</td><td>" + escaped(value) + "</td></tr>\n");
     }
 
     private static String number(long count) {

@@ -62,7 +62,8 @@ final class LinearizabilitySearch {
      * the one that began first.
      */
     private @Nullable Entry firstToTry() {
-        for (var entry = front.next; entry != null && !entry.isEnd; entry = entry.next) if (isMatchingRead(entry)) return entry;
+        for (var entry = front.next; entry != null && !entry.isEnd; entry = entry.next)
+            if (isMatchingRead(entry)) return entry;
         return front.next;
     }
 

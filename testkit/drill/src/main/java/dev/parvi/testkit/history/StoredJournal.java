@@ -65,7 +65,8 @@ final class StoredJournal implements Journal {
             } catch (CompletionException failure) {
                 var cause = failure.getCause();
                 if (cause instanceof DamagedRecord damaged) throw damaged;
-                var isRedundant = System.nanoTime() > end || Thread.currentThread().isInterrupted();
+                var isRedundant =
+                        System.nanoTime() > end || Thread.currentThread().isInterrupted();
                 if (!(cause instanceof NotServing) || isRedundant)
                     throw new IllegalStateException("the journal cannot be read: " + cause, cause);
                 LockSupport.parkNanos(PAUSE.toNanos());

@@ -8,8 +8,8 @@ import dev.parvi.entity.Ledger;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.history.Operation.End;
 import dev.parvi.testkit.history.Operation.Kind;
-import dev.parvi.testkit.history.Script.Seen;
 import dev.parvi.testkit.history.Script.Recorded;
+import dev.parvi.testkit.history.Script.Seen;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -180,7 +180,8 @@ class CheckersTest {
     void a_rejected_command_may_be_stored_after_an_attempt_without_a_response() {
         var refused = script.recorded.get(1).withEnd(End.REFUSED);
         script.recorded.set(
-                1, new Recorded(refused.kind(), "a", "Split", "k2-4", 3_000, 4_000, End.REFUSED, 0, refused.reply(), 1));
+                1,
+                new Recorded(refused.kind(), "a", "Split", "k2-4", 3_000, 4_000, End.REFUSED, 0, refused.reply(), 1));
 
         assertThat(script.verdict().holds()).isTrue();
     }

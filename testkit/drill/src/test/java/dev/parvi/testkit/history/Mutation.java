@@ -6,8 +6,8 @@ import dev.parvi.entity.Ledger;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.history.Operation.End;
 import dev.parvi.testkit.history.Operation.Kind;
-import dev.parvi.testkit.history.Script.Seen;
 import dev.parvi.testkit.history.Script.Recorded;
+import dev.parvi.testkit.history.Script.Seen;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,7 +38,8 @@ enum Mutation {
             var line = script.recorded.get(recorded);
             var other = pick(script, random, each -> each.isAcknowledged() && isOther(each, line));
             if (other < 0) return false;
-            script.recorded.set(recorded, line.withRevision(script.recorded.get(other).revision()));
+            script.recorded.set(
+                    recorded, line.withRevision(script.recorded.get(other).revision()));
             return true;
         }
     },
@@ -73,7 +74,8 @@ enum Mutation {
                     random,
                     each -> each.isAcknowledged() && each.id().equals(line.id()) && each.ended() < line.begun());
             if (before < 0) return false;
-            script.recorded.set(recorded, line.withRevision(script.recorded.get(before).revision() - 1));
+            script.recorded.set(
+                    recorded, line.withRevision(script.recorded.get(before).revision() - 1));
             return true;
         }
     },
@@ -83,7 +85,8 @@ enum Mutation {
             var recorded = pick(script, random, line -> line.end() == End.ANSWERED);
             if (recorded < 0) return false;
             var line = script.recorded.get(recorded);
-            script.recorded.set(recorded, line.withRevision(script.journal.head(line.entity()) + 1 + random.nextInt(3)));
+            script.recorded.set(
+                    recorded, line.withRevision(script.journal.head(line.entity()) + 1 + random.nextInt(3)));
             return true;
         }
     },
@@ -107,7 +110,10 @@ enum Mutation {
             script.recorded.set(recorded, script.recorded.get(recorded).withReply(ByteString.copyFromUtf8("other")));
             return script.recorded.stream()
                             .filter(line -> line.isAcknowledged()
-                                    && line.key().equals(script.recorded.get(recorded).key()))
+                                    && line.key()
+                                            .equals(script.recorded
+                                                    .get(recorded)
+                                                    .key()))
                             .count()
                     > 1;
         }
@@ -147,7 +153,8 @@ enum Mutation {
         boolean changes(Script script, Random random) {
             var recorded = pick(script, random, line -> line.kind() == Kind.COMMAND);
             if (recorded < 0) return false;
-            script.recorded.set(recorded, script.recorded.get(recorded).withEnd(random.nextBoolean() ? End.OPEN : End.UNDECIDED));
+            script.recorded.set(
+                    recorded, script.recorded.get(recorded).withEnd(random.nextBoolean() ? End.OPEN : End.UNDECIDED));
             return true;
         }
     },
