@@ -19,6 +19,9 @@ final class SqliteSchema {
     /** The last version that running nodes of earlier releases can use. A file keeps it while other processes have the file open. */
     static final int SHARED_VERSION = 3;
 
+    /** Their keys are copied in about a second. Nodes that start at the same time fail if the file is locked for much longer. */
+    static final long EVENTS_AT_START_MAX = 500_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(SqliteSchema.class);
     private static final int APPLICATION_ID = 0x50617276;
     /**
@@ -35,13 +38,19 @@ final class SqliteSchema {
         this.file = file;
     }
 
-    /** Returns the version that the file has afterwards. Several processes may call this at once: the first one migrates, the others wait. */
-    int migrate() {
+    /**
+     * Returns the version that the file has afterwards. Several processes may call this at once: the first one migrates, the others wait.
+     *
+     * @param eventsMax a file with more events keeps {@link #SHARED_VERSION}
+     */
+    int migrate(long eventsMax) {
         try (var connection = file.openFirst()) {
             requireSafe(ask(connection, "SELECT sqlite_version()"));
             useLog(connection);
             var version = migrate(connection, SHARED_VERSION);
-            return version == VERSION ? version : migrateIfAlone(connection);
+            if (version == VERSION) return version;
+            var events = Long.parseLong(ask(connection, "SELECT coalesce(max(position), 0) FROM event"));
+            return events > eventsMax ? postpone("it is large") : migrateIfAlone(connection);
         } catch (SQLException failure) {
             throw new UnusableStore(SqliteFailure.of(failure).of(file, failure), failure);
         }
@@ -61,13 +70,17 @@ final class SqliteSchema {
         } catch (SQLException failure) {
             var kind = SqliteFailure.of(failure);
             if (kind != SqliteFailure.BUSY && kind != SqliteFailure.FULL) throw failure;
-            LOG.info(
-                    "{} keeps schema version {} until a later start, because {}",
-                    file,
-                    SHARED_VERSION,
-                    kind == SqliteFailure.BUSY ? "another process uses it" : "the disk is too full");
-            return SHARED_VERSION;
+            return postpone(kind == SqliteFailure.BUSY ? "another process uses it" : "the disk is too full");
         }
+    }
+
+    private int postpone(String reason) {
+        LOG.info(
+                "{} keeps schema version {}, because {}. For faster commands, run \"parvi store migrate\" while no node runs",
+                file,
+                SHARED_VERSION,
+                reason);
+        return SHARED_VERSION;
     }
 
     /** Another dependency of the application may bring an older driver than this module requires. */

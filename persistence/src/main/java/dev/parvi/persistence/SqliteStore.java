@@ -58,7 +58,7 @@ final class SqliteStore extends SqlStore<SqliteReads> {
             Path path, PersistenceSettings settings, SqliteWriter.Opener opener, ToLongFunction<String> keyHash) {
         var file = new SqliteFile(path, settings);
         file.createFolder();
-        new SqliteSchema(file).migrate();
+        new SqliteSchema(file).migrate(SqliteSchema.EVENTS_AT_START_MAX);
         file.warnOfNetworkFileSystem();
         try {
             return new SqliteStore(file, settings, opener, keyHash);
@@ -209,7 +209,7 @@ final class SqliteStore extends SqlStore<SqliteReads> {
         public String migrate(PersistenceSettings settings, Config config) {
             var file = new SqliteFile(SqliteFile.pathOf(settings.store()), settings);
             file.createFolder();
-            return file + " has schema version " + new SqliteSchema(file).migrate();
+            return file + " has schema version " + new SqliteSchema(file).migrate(Long.MAX_VALUE);
         }
     }
 

@@ -77,6 +77,20 @@ final class SqliteKeysTest {
     }
 
     @Test
+    void a_large_file_is_migrated_on_request_only() throws SQLException {
+        try (var earlier = connect()) {
+            SqliteSchema.apply(earlier, 1);
+            SqliteFile.execute(earlier, "INSERT INTO event VALUES (1000000, 1, 1, 'w', x'', 0, 7)");
+        }
+        open().close();
+        try (var connection = connect()) {
+            assertThat(SqliteSchema.batchesKeys(connection)).isFalse();
+        }
+        assertThat(EventStore.migrate(StoreSettings.configOn(folder.resolve("store.db"))))
+                .endsWith("version " + SqliteSchema.VERSION);
+    }
+
+    @Test
     void a_look_up_scans_no_table() throws SQLException {
         open().close();
         var steps = new ArrayList<String>();
