@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import java.nio.file.Path;
 import java.util.List;
@@ -187,15 +185,11 @@ class ArchitectureTest {
                 .filter(file -> file.isMain() && file.isJava())
                 .map(file -> file.path().replaceFirst("^.*/src/main/java/", ""))
                 .collect(Collectors.toSet());
-        return new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("dev.parvi")
-                .that(DescribedPredicate.describe(
-                        "written by hand",
-                        type -> type.getSource()
-                                .flatMap(source -> source.getFileName())
-                                .map(name ->
-                                        sources.contains(type.getPackageName().replace('.', '/') + "/" + name))
-                                .orElse(false)));
+        return ProductClasses.ALL.that(DescribedPredicate.describe(
+                "written by hand",
+                type -> type.getSource()
+                        .flatMap(source -> source.getFileName())
+                        .map(name -> sources.contains(type.getPackageName().replace('.', '/') + "/" + name))
+                        .orElse(false)));
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -32,7 +31,7 @@ class PublicApiTest {
 
     @BeforeAll
     static void packCurrentClasses() throws IOException {
-        pack(new ClassFileImporter().importPackages("dev.parvi"), CURRENT);
+        pack(ProductClasses.ALL, CURRENT);
     }
 
     @Test
@@ -43,7 +42,7 @@ class PublicApiTest {
     @Test
     void removed_classes_are_detected() throws IOException {
         var broken = Path.of("target", "broken-api.jar");
-        pack(new ClassFileImporter().importPackages("dev.parvi.client"), broken);
+        pack(ProductClasses.ALL.getPackage("dev.parvi.client").getClasses(), broken);
         assertThat(breaks(RELEASED, broken)).containsPattern("REMOVED CLASS: .* dev.parvi.entity.Entity ");
     }
 

@@ -341,9 +341,9 @@ class BadInputTableIT {
 
     private static Stream<Row> methods() {
         return Stream.of(
-                raw("GET on a command", "GET " + at("deposit") + " HTTP/1.1\r\nHost: h\r\n\r\n", 405, "takes POST"),
+                raw("GET on a command", "GET " + at("deposit") + " HTTP/1.1\r\nHost: h\r\n\r\n", 405, "allows POST"),
                 raw("HEAD on a command", "HEAD " + at("deposit") + " HTTP/1.1\r\nHost: h\r\n\r\n", 405, "Allow: POST"),
-                raw("POST without a method", "POST /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n", 405, "takes GET, HEAD"),
+                raw("POST without a method", "POST /wallet/a HTTP/1.1\r\nHost: h\r\n\r\n", 405, "allows GET, HEAD"),
                 raw("PUT", "PUT /wallet/a/deposit HTTP/1.1\r\nHost: h\r\n\r\n", 405, "Allow: POST"),
                 raw("DELETE", "DELETE /wallet/a/get HTTP/1.1\r\nHost: h\r\n\r\n", 405, "DELETE is not allowed for"),
                 raw(

@@ -65,7 +65,7 @@ class OptionsIT {
     void the_body_of_an_options_request_is_skipped_and_the_connection_stays_open() {
         var answers =
                 SERVER.raw("OPTIONS /wallet/a HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n"
-                        + "0\r\n\r\nGET /wallet/a HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
+                        + "0\r\n\r\nGET /wallet/b HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
 
         assertThat(answers).startsWith("HTTP/1.1 204").contains("HTTP/1.1 200");
     }

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * low or too high.
  *
  * @param outboundHost the local address for connections to other nodes; if it is empty, the machine chooses one
- * @param peerTls the certificates for TLS between nodes; empty if this traffic is not encrypted
+ * @param peerTls the certificates for TLS between nodes; null if this traffic is not encrypted
  * @param managementNames the host names by which the management port may be called, in addition to addresses and {@code localhost}
  */
 public record NodeSettings(
@@ -39,7 +38,7 @@ public record NodeSettings(
         int managementPort,
         List<String> managementNames,
         TlsSettings managementTls,
-        Optional<TlsFolder> peerTls,
+        @Nullable TlsFolder peerTls,
         FormationSettings formation,
         Duration readinessTimeout,
         Duration readinessTolerance,
@@ -103,14 +102,14 @@ public record NodeSettings(
     }
 
     /** Returns the certificates for the traffic between nodes. Throws an exception that names the setting and the wrong file. */
-    private static Optional<TlsFolder> openPeerTls(Config config) {
+    private static @Nullable TlsFolder openPeerTls(Config config) {
         var key = AT + "tls.folder";
         var folder = config.getString(key);
-        if (folder.isEmpty()) return Optional.empty();
+        if (folder.isEmpty()) return null;
         try {
             var opened = TlsFolder.open(Path.of(folder));
             if (!opened.hasAuthorities()) throw new IllegalArgumentException("the folder has no ca.crt");
-            return Optional.of(opened);
+            return opened;
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException(key + ": " + wrong.getMessage(), wrong);
         }
@@ -137,7 +136,7 @@ public record NodeSettings(
         derived.put("pekko.coordinated-shutdown.phases.service-unbind.timeout", drainRequests.plusSeconds(5));
         var affordable = Math.min(frameBytes, Runtime.getRuntime().maxMemory() / FRAMES_IN_MEMORY);
         derived.put(FRAME_SIZE, Math.max(affordable, config.getBytes(FRAME_SIZE)));
-        if (peerTls.isPresent()) {
+        if (peerTls != null) {
             derived.put(ARTERY + "transport", "tls-tcp");
             derived.put(ARTERY + "ssl.ssl-engine-provider", PeerTls.class.getName());
         }

@@ -3,6 +3,7 @@ package dev.parvi.runtime;
 import dev.parvi.http.tls.TlsFolder;
 import dev.parvi.http.tls.TlsSettings.ClientCertificates;
 import java.security.cert.X509Certificate;
+import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -19,7 +20,7 @@ public final class PeerTls implements SSLEngineProvider {
     private final TlsFolder folder;
 
     public PeerTls(ActorSystem system) {
-        this.folder = NodeSetup.settingsOf(system).peerTls().orElseThrow();
+        this.folder = Objects.requireNonNull(NodeSetup.settingsOf(system).peerTls());
     }
 
     @Override

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,7 +57,7 @@ class NodeSettingsTest {
                         9080,
                         List.of(),
                         TlsSettings.NONE,
-                        Optional.empty(),
+                        null,
                         new FormationSettings(List.of(), "", "", 1, Duration.ofSeconds(60)),
                         Duration.ofSeconds(2),
                         Duration.ofSeconds(15),
@@ -86,7 +85,7 @@ class NodeSettingsTest {
                         2,
                         List.of("ops", "ops.example"),
                         TlsSettings.NONE,
-                        Optional.empty(),
+                        null,
                         new FormationSettings(List.of("h:1", "i:2", "j:3"), "", "", 3, Duration.ofSeconds(3)),
                         Duration.ofSeconds(4),
                         Duration.ofSeconds(5),
