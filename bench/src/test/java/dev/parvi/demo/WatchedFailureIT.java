@@ -43,7 +43,7 @@ final class WatchedFailureIT {
 
             asked.kill();
 
-            assertThat(page.getByRole(AriaRole.ALERT)).containsText("This node does not answer.");
+            assertThat(page.getByRole(AriaRole.ALERT)).containsText("This node does not respond.");
             assertThat(page.getByRole(AriaRole.ALERT).getByText("node-3"))
                     .hasAttribute("href", cluster.nodes().get(2).managementUrl() + "/console/#/moves");
             console.expectComplaints("net::ERR_");
