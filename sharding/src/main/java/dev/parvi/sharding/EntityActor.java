@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Props;
-import org.apache.pekko.actor.ReceiveTimeout;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.japi.Procedure;
 import org.apache.pekko.persistence.AbstractPersistentActor;
@@ -121,7 +120,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     /**
-     * Converts errors to exceptions. Pekko treats most errors as fatal for the JVM. LocalEntities they mean that one entity needs too much memory or
+     * Converts errors to exceptions. Pekko treats most errors as fatal for the JVM. Here they mean that one entity needs too much memory or
      * stack, or that a class of its author is missing. Only this entity fails, and its next command recovers it.
      */
     @Override
@@ -163,9 +162,11 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         if (unreadable != null) quarantine(recovered.reason(), unreadable);
         var nanos = live.onRead(quarantined != null);
         publish(pipeline.revision());
-        if (quarantined == null) node.onRecovered(type, nanos);
-        else getContext().setReceiveTimeout(node.settings().quarantineRetry());
-        if (quarantined != null) return;
+        if (quarantined != null) {
+            node.quarantine().scheduleEnd(persistenceId, getContext());
+            return;
+        }
+        node.onRecovered(type, nanos);
         if (pipeline.isDeleted()) remove();
         else if (live.storedRevision() - snapshotRevision >= node.settings().snapshotEvery()) save(pipeline.snapshot());
     }
@@ -209,7 +210,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         else if (message instanceof DeleteSnapshotsSuccess) removal.onDone(this::sendDeleted);
         else if (message instanceof DeleteSnapshotsFailure failure) onUnremoved(failure.cause());
         else if (message instanceof HistoryPurge.Retry) remove();
-        else if (message instanceof ReceiveTimeout) leaveQuarantine();
+        else if (message instanceof Quarantine.End) leaveQuarantine();
         else unhandled(message);
     }
 

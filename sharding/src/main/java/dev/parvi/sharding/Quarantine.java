@@ -4,6 +4,7 @@ import dev.parvi.entity.Rejection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.ActorContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +42,21 @@ final class Quarantine {
         return null;
     }
 
+    /** Sends {@link End} to the actor when its entry expires. A receive timeout would never pass while clients keep retrying. */
+    void scheduleEnd(String persistenceId, ActorContext actor) {
+        var entry = cases.get(persistenceId);
+        var left = entry == null ? retryAfter : Duration.ofNanos(Math.max(0, entry.untilNanos() - System.nanoTime()));
+        var system = actor.system();
+        system.scheduler().scheduleOnce(left, actor.self(), End.NOW, system.dispatcher(), actor.self());
+    }
+
     int size() {
         return cases.size();
+    }
+
+    /** The message that ends a quarantine. */
+    enum End {
+        NOW
     }
 
     private record Case(String reason, long untilNanos) {

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.testkit.CallingThreadDispatcher;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterEach;
@@ -345,6 +346,28 @@ class EntityActorTest {
         var second = spawn("a");
         tell(second, "Add", 1);
         assertThat(((Rejection) outcome()).message()).isEqualTo(rejection.message());
+    }
+
+    @Test
+    void a_quarantine_ends_although_commands_keep_arriving() {
+        var shortRetry = ConfigFactory.parseString("parvi.sharding.quarantine-retry = 1s");
+        node = new NodeEntities(
+                ShardingSettings.from(shortRetry.withFallback(config())),
+                (entity, key) -> CompletableFuture.completedFuture(journal.outcome(key)));
+        journal.store(event(Ledger.cursed(13)));
+        var shard = new TestKit(system);
+        var entity = shard.childActorOf(EntityActor.props(new Ledger(), node), "a");
+
+        await().pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> {
+                    tell(entity, "Add", 1);
+                    assertThat(outcome()).isEqualTo(Quarantine.REJECTION);
+                    return shard.msgAvailable();
+                });
+
+        shard.expectMsgClass(ShardRegion.Passivate.class);
+        assertThat(node.quarantine().reason("ledger/a")).isNull();
     }
 
     @Test
