@@ -5,6 +5,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.lang.ref.Reference;
+import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
@@ -12,6 +13,9 @@ import java.time.Duration;
  * Ends the process when its heap is full. Otherwise, some threads would continue, and the process would seem to be alive. The JVM's option
  * {@code -XX:+ExitOnOutOfMemoryError} also ends the process when an entity requests a single array that is too large. This class allocates
  * small arrays instead, and only treats several failures in a row as a full heap.
+ *
+ * <p>Threads that die of an {@link OutOfMemoryError} release some memory, and may leave a node that neither works nor ends. More must
+ * therefore be free after such an error. A soft reference reveals it, because the JVM clears all of them before it throws one.
  */
 final class HeapWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -22,6 +26,8 @@ final class HeapWatch {
     private static final int SUFFICIENT_SHARE = 8;
     /** The share of the heap that must be free. With less, the JVM spends most of its time on garbage collection. */
     private static final int SHARE = 256;
+
+    private static final int SHARE_AFTER_ERROR = 16;
 
     // Initialized early, because there is no memory for them, or for class loading, once the heap is full.
     private static final int EXIT_CODE = StartFailure.Exit.MACHINE.code();
@@ -34,18 +40,20 @@ final class HeapWatch {
     private HeapWatch() {}
 
     static void start() {
-        var pieces = (int) Math.max(1, Runtime.getRuntime().maxMemory() / SHARE / PIECE_BYTES);
-        var thread = new Thread(() -> watch(pieces), "parvi-heap");
+        var sentinel = new SoftReference<>(new Object());
+        var thread = new Thread(() -> watch(sentinel), "parvi-heap");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private static void watch(int pieces) {
+    private static void watch(SoftReference<Object> sentinel) {
         var failures = 0;
         while (failures < FAILURES_MAX) {
             try {
                 Thread.sleep(failures == 0 ? INTERVAL.toMillis() : AGAIN_AFTER.toMillis());
-                failures = hasRoom(pieces) ? 0 : failures + 1;
+                var hadError = sentinel.get() == null;
+                failures = hasRoom(hadError ? SHARE_AFTER_ERROR : SHARE) ? 0 : failures + 1;
+                if (hadError && failures == 0) sentinel = new SoftReference<>(new Object());
             } catch (OutOfMemoryError full) {
                 failures++;
             } catch (InterruptedException ended) {
@@ -61,10 +69,11 @@ final class HeapWatch {
         }
     }
 
-    private static boolean hasRoom(int pieces) {
+    private static boolean hasRoom(int share) {
         var runtime = Runtime.getRuntime();
         var free = runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
         if (free > runtime.maxMemory() / SUFFICIENT_SHARE) return true;
+        var pieces = (int) Math.max(1, runtime.maxMemory() / share / PIECE_BYTES);
         try {
             var room = new byte[pieces][];
             for (var piece = 0; piece < pieces; piece++) room[piece] = new byte[PIECE_BYTES];

@@ -1,0 +1,58 @@
+package dev.parvi.runtime.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.parvi.runtime.ChildJvm;
+import dev.parvi.runtime.StartFailure;
+import java.lang.ref.Reference;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HeapWatchIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void the_process_ends_although_failing_threads_have_released_some_memory() throws InterruptedException {
+        try (var child = start(2, TIMEOUT)) {
+            assertThat(child.awaitExit(TIMEOUT.multipliedBy(2))).isEqualTo(StartFailure.Exit.MACHINE.code());
+            assertThat(child.out()).contains("the heap is full");
+        }
+    }
+
+    @Test
+    void the_process_continues_if_the_memory_is_released() throws InterruptedException {
+        try (var child = start(50, Duration.ofSeconds(3))) {
+            assertThat(child.awaitExit(TIMEOUT)).isZero();
+        }
+    }
+
+    private ChildJvm start(int releasedPercent, Duration lifetime) {
+        var options = List.of("-Xmx64m", "-cp", System.getProperty("java.class.path"));
+        return ChildJvm.start(folder, options, Filler.class, "" + releasedPercent, "" + lifetime.toMillis());
+    }
+
+    /** Fills the heap, releases a percentage of it at once, and ends after some milliseconds. */
+    static final class Filler {
+        private static final int PIECE_BYTES = 8 << 10;
+
+        public static void main(String[] arguments) throws InterruptedException {
+            var releasedPercent = Integer.parseInt(arguments[0]);
+            var lifetimeMillis = Long.parseLong(arguments[1]);
+            var pieces = new byte[(int) (Runtime.getRuntime().maxMemory() / PIECE_BYTES)][];
+            HeapWatch.start();
+            try {
+                for (var n = 0; n < pieces.length; n++) pieces[n] = new byte[PIECE_BYTES];
+            } catch (OutOfMemoryError full) {
+                for (var n = 0; n < pieces.length * releasedPercent / 100; n++) pieces[n] = null;
+            }
+            Thread.sleep(lifetimeMillis);
+            Reference.reachabilityFence(pieces);
+        }
+    }
+}
