@@ -26,7 +26,8 @@ final class NodeLogs extends TurboFilter implements AutoCloseable {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             logs.setContext(context);
             logs.start();
-            context.addTurboFilter(logs);
+            // The first filter that denies a line decides, and those of the test must not see the lines of nodes.
+            context.getTurboFilterList().add(0, logs);
         }
         return logs;
     }

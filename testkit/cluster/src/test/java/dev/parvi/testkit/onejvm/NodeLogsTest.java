@@ -2,6 +2,8 @@ package dev.parvi.testkit.onejvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.DuplicateMessageFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +47,23 @@ final class NodeLogsTest {
             run("A", () -> LOG.info("{} {} {}", LOG.isDebugEnabled(), LOG.isInfoEnabled(), PEKKO.isInfoEnabled()));
         }
         assertThat(Files.readString(folder.resolve("A"))).contains("false true false");
+    }
+
+    @Test
+    void a_filter_of_the_test_drops_no_line_of_a_node() throws IOException {
+        var filters = ((LoggerContext) LoggerFactory.getILoggerFactory()).getTurboFilterList();
+        var firstOnly = new DuplicateMessageFilter();
+        firstOnly.setAllowedRepetitions(0);
+        firstOnly.start();
+        filters.add(firstOnly);
+        try (var logs = NodeLogs.open()) {
+            assertThat(logs).isNotNull();
+            run("A", () -> LOG.warn("the same warning"));
+            run("B", () -> LOG.warn("the same warning"));
+        } finally {
+            filters.remove(firstOnly);
+        }
+        assertThat(Files.readString(folder.resolve("B"))).contains("the same warning");
     }
 
     private void log(String node) throws IOException {

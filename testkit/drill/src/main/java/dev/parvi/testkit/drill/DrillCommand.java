@@ -72,8 +72,8 @@ public final class DrillCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        LogSetup.installForAnswers();
         if (list) return list();
+        LogSetup.installForAnswers();
         var report = options.report();
         var entities = EntityCatalog.load(options.folders());
         var folder = newFolder();
