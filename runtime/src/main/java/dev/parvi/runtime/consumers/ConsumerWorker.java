@@ -102,7 +102,7 @@ final class ConsumerWorker implements Runnable {
                         ? failure.getCause()
                         : failure;
                 if (isStopped) break;
-                LOG.warn("{}: {}", this, cause.toString());
+                LOG.warn("{} failed and starts again from its stored position: {}", this, cause.toString());
                 isLost = cause instanceof LostCursor;
                 pause(FAILURE_PAUSE);
             }
