@@ -50,10 +50,7 @@ final class Safety {
                 else begun.add(threads.submit(() -> row(faultKind)));
             }
             if (faultKinds.size() > 1) begun.add(threads.submit(this::everything));
-            begun.add(threads.submit(() ->
-                    control("control: frozen and cut off, on a store without fencing", "freeze-and-cut", "unfenced")));
-            begun.add(threads.submit(() -> control(
-                    "control: a node is killed, on a store that hides events from consumers", "kill-one", "skipping")));
+            for (var control : Control.values()) begun.add(threads.submit(() -> control(control)));
             return awaitAll(begun);
         } finally {
             threads.shutdownNow();
@@ -96,19 +93,18 @@ final class Safety {
         return report("all faults, in random order", drill("everything", options(each, NODES)), false);
     }
 
-    /**
-     * Runs the same cluster on a store with a defect: without fencing, like many journals, or with a feed that leaves events out. The drill must
-     * detect the violations.
-     */
-    private Row control(String title, String fault, String defect) throws InterruptedException {
+    /** Repeats the drill until it detects the defect, because the defect needs a lost race to cause damage. */
+    private Row control(Control control) throws InterruptedException {
         var missing = Needs.NETWORK.missing();
-        if (!missing.isEmpty()) return new Row(title, null, true, missing);
+        if (!missing.isEmpty()) return new Row(control.title, null, true, missing);
         for (var attempt = 1; ; attempt++) {
-            var name = "control-" + defect + "-" + attempt;
+            var name = "control-" + control.scheme() + "-" + attempt;
+            var store = control.scheme() + ":sqlite:" + folder.resolve(name + ".db");
             var options = new ArrayList<>(options(CONTROL, NODES));
-            options.addAll(List.of("--only", fault, "--store", defect + ":sqlite:" + folder.resolve(name + ".db")));
+            options.addAll(List.of("--only", control.fault, "--store", store));
             var outcome = drill(name, options);
-            if (!outcome.passed() || attempt == CONTROL_TRIES_MAX) return report(title, outcome, true);
+            if (control.isDetected(outcome) || attempt == CONTROL_TRIES_MAX)
+                return report(control.title, outcome, true);
         }
     }
 
@@ -140,6 +136,28 @@ final class Safety {
                         : "violated: " + outcome.sentences().get(0));
         err.flush();
         return new Row(title, outcome, isControl, "");
+    }
+
+    /** A store with a defect that the drill must detect. */
+    private enum Control {
+        UNFENCED("control: frozen and cut off, on a store without fencing", "freeze-and-cut"),
+        SKIPPING("control: a node is killed, on a store that hides events from consumers", "kill-one");
+
+        final String title;
+        final String fault;
+
+        Control(String title, String fault) {
+            this.title = title;
+            this.fault = fault;
+        }
+
+        String scheme() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        boolean isDetected(DrillOutcome outcome) {
+            return this == UNFENCED ? outcome.lost() + outcome.twice() > 0 : !outcome.passed();
+        }
     }
 
     /**

@@ -59,6 +59,7 @@ final class ClusterKitIT {
                 .containsSubsequence("ready: A, B, C", "kill A", "restart A", "terminate C", "end of the test");
         assertThat(timeLine).containsPattern("(?m)^\\S+  A    INFO ").containsPattern("(?m)^\\S+  C    INFO ");
         assertThat(timeLine.lines().skip(1).filter(line -> line.matches("\\d\\d:.*")))
+                .map(line -> line.substring(0, line.indexOf(' ')))
                 .isSorted();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> cluster.apply(Fault.kill("D")))

@@ -56,7 +56,7 @@ class DrillScenario {
         command.addAll(List.of(options));
         command.addAll(List.of("--json", "--report", report.toString()));
         var answer = folder.resolve("answer");
-        var output = folder.resolve("told");
+        var output = folder.resolve("output");
         var process = new ProcessBuilder(command)
                 .redirectOutput(answer.toFile())
                 .redirectError(output.toFile())

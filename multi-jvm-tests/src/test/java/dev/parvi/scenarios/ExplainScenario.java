@@ -187,7 +187,7 @@ final class ExplainScenario {
                     .untilAsserted(() -> {
                         for (var n = 0; n < ENOUGH; n++) request.send();
                         assertThat(explain(node, entity))
-                                .containsPattern("\"findings\":\\[\\{\"code\":\"" + code + "\"[^{}]*}]}");
+                                .containsPattern("\"findings\":\\[\\{\"code\":\"" + code + "\"[^{}]*}]");
                     });
     }
 
