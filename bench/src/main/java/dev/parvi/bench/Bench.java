@@ -131,7 +131,7 @@ public final class Bench implements Callable<Integer> {
     }
 
     private void measureThroughput(Path folder) {
-        var settings = new ArrayList<>(List.of("parvi.http.echo-route=on", "parvi.node.consumers=off"));
+        var settings = new ArrayList<>(List.of("parvi.http.echo-route=on"));
         if (store != null)
             settings.addAll(List.of("parvi.persistence.store=" + store, "parvi.persistence.auto-migrate=on"));
         try (var node = MeasuredNode.start(folder.resolve("throughput"), settings)) {

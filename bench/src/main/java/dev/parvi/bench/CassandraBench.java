@@ -134,6 +134,7 @@ final class CassandraBench implements Callable<Integer> {
             node.awaitAnswer("GET", "/account/first", "");
             var load = new Load(folder);
             var sent = 0L;
+            // A node that has just started may reject some of this load.
             for (var turn = 0; turn < TURNS || sent < TOUCHES_MIN * entities; turn++)
                 sent += sendCommands(load, node).requests();
             inserts.run("warm-up", HTTP_CLIENTS, Duration.ofSeconds(2L * seconds));
@@ -145,6 +146,7 @@ final class CassandraBench implements Callable<Integer> {
                         .figure("per s");
                 var before = node.processorTime();
                 var result = sendCommands(load, node);
+                if (result.failures() > 0) throw new IllegalStateException(result.failures() + " commands failed");
                 processor = processor.plus(node.processorTime().minus(before).dividedBy(result.requests()));
                 commands += result.rate();
             }
@@ -157,9 +159,7 @@ final class CassandraBench implements Callable<Integer> {
     }
 
     private Load.Result sendCommands(Load load, MeasuredNode node) {
-        var result = load.run(node.url(), Kind.COMMAND, HTTP_CLIENTS, entities, "", Duration.ofSeconds(seconds));
-        if (result.failures() > 0) throw new IllegalStateException(result.failures() + " commands failed");
-        return result;
+        return load.run(node.url(), Kind.COMMAND, HTTP_CLIENTS, entities, "", Duration.ofSeconds(seconds));
     }
 
     private static String suffix(CassandraServers ring) {
