@@ -69,8 +69,8 @@
     <restate.version>2.4.0</restate.version>
     <cassandra.version>5.0.9</cassandra.version>
     <kafka.version>4.4.0</kafka.version>
-    <!-- Older than 3.51.3 loses committed pages; SqliteSchema refuses it. -->
     <asm.version>9.7.1</asm.version>
+    <!-- Older than 3.51.3 loses committed pages; SqliteSchema refuses it. -->
     <sqlite.version>3.53.4.0</sqlite.version>
     <postgresql.version>42.7.14</postgresql.version>
     <flyway.version>13.12.1</flyway.version>

@@ -115,7 +115,7 @@ record CassandraSettings(
         /** Omits the password, because settings are logged. */
         @Override
         public String toString() {
-            return user.isEmpty() ? "nobody" : user;
+            return user.isEmpty() ? "no user" : user;
         }
     }
 
