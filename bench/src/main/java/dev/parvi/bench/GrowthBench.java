@@ -151,17 +151,25 @@ final class GrowthBench implements Callable<Integer> {
             this.count = count;
         }
 
-        /** Sends at least this many requests to each account, on average. */
+        /** Sends this many successful requests to each account, on average. A node that has just started may reject some more. */
         void sendEach(Kind kind, long requests) {
             System.err.printf(Locale.ROOT, "sending %,d requests%n", requests * count);
-            for (var sent = 0L; sent < requests * count; )
-                sent += run(kind, CONNECTIONS).result().requests();
+            for (var sent = 0L; sent < requests * count; ) {
+                var result = send(kind, CONNECTIONS);
+                if (result.failures() > 0 && result.failures() >= result.requests())
+                    throw new IllegalStateException("all " + result.failures() + " requests failed");
+                sent += result.requests() - result.failures();
+            }
         }
 
         Turn run(Kind kind, int connections) {
+            return node.measure(() -> send(kind, connections));
+        }
+
+        private Load.Result send(Kind kind, int connections) {
             var request = kind.request().of("{key}-" + group);
-            return node.measure(() -> load.run(
-                    node.url(), request, connections, count, "", Duration.ofSeconds(seconds), kind.keyHeaders()));
+            return load.run(
+                    node.url(), request, connections, count, "", Duration.ofSeconds(seconds), kind.keyHeaders());
         }
     }
 }

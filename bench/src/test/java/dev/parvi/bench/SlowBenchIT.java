@@ -27,21 +27,20 @@ class SlowBenchIT {
     @TempDir
     Path folder;
 
-    /** Slow readers ask for long pages. With thousands of them, the result would depend on the speed of the machine. */
     @Test
-    void normal_clients_are_served_despite_too_many_slow_ones() throws IOException {
-        var rows = run("--no-stock", "--connections=200", "--set=parvi.http.connections-max=100");
+    void normal_clients_are_served_despite_too_many_slow_senders() throws IOException {
+        var rows = run("--kinds=HEADER,BODY", "--connections=2000", "--set=parvi.http.connections-max=1024");
 
-        assertThat(rows).hasSize(3);
-        for (var kind : SlowClients.Kind.values()) requireServed(rows, kind);
+        assertThat(rows).hasSize(4);
+        requireServed(rows, SlowClients.Kind.HEADER);
+        requireServed(rows, SlowClients.Kind.BODY);
+        assertThat(row(rows, "stock Pekko HTTP slow header").p99Millis()).isGreaterThan(4_900);
     }
 
+    /** Each reader asks for long pages. With thousands of them, the result would depend on the speed of the machine. */
     @Test
-    void slow_headers_lock_clients_out_of_a_default_server_but_not_of_a_node() throws IOException {
-        var rows = run("--kinds=HEADER", "--connections=2000", "--set=parvi.http.connections-max=1024");
-
-        requireServed(rows, SlowClients.Kind.HEADER);
-        assertThat(row(rows, "stock Pekko HTTP slow header").p99Millis()).isGreaterThan(4_900);
+    void normal_clients_are_served_despite_slow_readers() throws IOException {
+        requireServed(run("--no-stock", "--kinds=READ", "--connections=200"), SlowClients.Kind.READ);
     }
 
     private Map<String, Row> run(String... options) throws IOException {
