@@ -24,7 +24,8 @@ final class Safety {
     /** Long enough for a frozen and isolated node to resume as a stale owner. */
     private static final Duration CONTROL = Duration.ofSeconds(50);
 
-    private static final int CONTROL_TRIES_MAX = 3;
+    /** A node that is frozen inside a transaction is killed by the others, and never becomes a stale owner. */
+    private static final int CONTROL_TRIES_MAX = 10;
 
     private final Path folder;
     private final Duration each;
@@ -101,7 +102,8 @@ final class Safety {
             var name = "control-" + control.scheme() + "-" + attempt;
             var store = control.scheme() + ":sqlite:" + folder.resolve(name + ".db");
             var options = new ArrayList<>(options(CONTROL, NODES));
-            options.addAll(List.of("--only", control.fault, "--store", store));
+            options.addAll(List.of("--store", store));
+            options.addAll(control.options);
             var outcome = drill(name, options);
             if (control.isDetected(outcome) || attempt == CONTROL_TRIES_MAX)
                 return report(control.title, outcome, true);
@@ -140,15 +142,18 @@ final class Safety {
 
     /** A store with a defect that the drill must detect. */
     private enum Control {
-        UNFENCED("control: frozen and cut off, on a store without fencing", "freeze-and-cut"),
-        SKIPPING("control: a node is killed, on a store that hides events from consumers", "kill-one");
+        /** Has no consumers, because the drill would wait minutes for their effects on unreadable entities. */
+        UNFENCED(
+                "control: frozen and cut off, on a store without fencing",
+                List.of("--only=freeze-and-cut", "--type=account", "--set=parvi.node.consumers=off")),
+        SKIPPING("control: a node is killed, on a store that hides events from consumers", List.of("--only=kill-one"));
 
         final String title;
-        final String fault;
+        final List<String> options;
 
-        Control(String title, String fault) {
+        Control(String title, List<String> options) {
             this.title = title;
-            this.fault = fault;
+            this.options = options;
         }
 
         String scheme() {
