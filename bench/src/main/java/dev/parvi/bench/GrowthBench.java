@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
 final class GrowthBench implements Callable<Integer> {
     private static final int CONNECTIONS = 64;
     private static final int TURNS = 5;
+    private static final int EMPTY_TURNS_MAX = 60;
     private static final int STORED_PER_USED = 10;
     private static final int USED_PER_BUSY = 20;
     private static final int HISTORY = 200;
@@ -154,11 +155,11 @@ final class GrowthBench implements Callable<Integer> {
         /** Sends this many successful requests to each account, on average. A node that has just started may reject some more. */
         void sendEach(Kind kind, long requests) {
             System.err.printf(Locale.ROOT, "sending %,d requests%n", requests * count);
+            var emptyTurns = 0;
             for (var sent = 0L; sent < requests * count; ) {
                 var result = send(kind, CONNECTIONS);
-                if (result.failures() > 0 && result.failures() >= result.requests())
-                    throw new IllegalStateException("all " + result.failures() + " requests failed");
-                sent += result.requests() - result.failures();
+                if (result.requests() > result.failures()) sent += result.requests() - result.failures();
+                else if (++emptyTurns == EMPTY_TURNS_MAX) throw new IllegalStateException("no request succeeds");
             }
         }
 
