@@ -17,6 +17,7 @@ import dev.parvi.persistence.UnusableStore;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import javax.net.ssl.SSLException;
 
 /**
@@ -41,7 +42,8 @@ public final class CassandraConnection implements AutoCloseable {
      */
     public static CassandraConnection open(String url, String name, Config config) {
         var parsed = CassandraUrl.parse(url, name);
-        return new CassandraConnection(openSession(parsed, CassandraSettings.from(config)), parsed.keyspace());
+        var settings = CassandraSettings.from(config);
+        return new CassandraConnection(connect(parsed, settings, config(settings)), parsed.keyspace());
     }
 
     /** Returns the session. By default, its requests use the quorum of {@code parvi.persistence.cassandra.scope}. */
@@ -59,11 +61,22 @@ public final class CassandraConnection implements AutoCloseable {
         session.close();
     }
 
-    /** Opens a session. Throws {@link UnusableStore} with one sentence if that fails. */
-    static CqlSession openSession(CassandraUrl url, CassandraSettings settings) {
+    /**
+     * Opens a session for one keyspace. By default, the driver would read the schema of all keyspaces of the cluster, and again after every
+     * change to any of them. Throws {@link UnusableStore} with one sentence if it cannot connect.
+     */
+    static CqlSession openSession(CassandraUrl url, String keyspace, CassandraSettings settings) {
+        // Cassandra stores unquoted names in lower case.
+        var own = List.of(keyspace.toLowerCase(Locale.ROOT));
+        var config = config(settings).withStringList(DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, own);
+        return connect(url, settings, config);
+    }
+
+    private static CqlSession connect(
+            CassandraUrl url, CassandraSettings settings, ProgrammaticDriverConfigLoaderBuilder config) {
         var builder = CqlSession.builder()
                 .withApplicationName("parvi")
-                .withConfigLoader(config(settings))
+                .withConfigLoader(config.build())
                 .addContactPoints(url.contactPoints());
         if (!settings.login().user().isEmpty())
             builder.withAuthCredentials(
@@ -80,7 +93,7 @@ public final class CassandraConnection implements AutoCloseable {
         }
     }
 
-    private static DriverConfigLoader config(CassandraSettings settings) {
+    private static ProgrammaticDriverConfigLoaderBuilder config(CassandraSettings settings) {
         var config = DriverConfigLoader.programmaticBuilder();
         setTimes(config, settings);
         setRouting(config, settings);
@@ -92,7 +105,7 @@ public final class CassandraConnection implements AutoCloseable {
                 .withBoolean(DefaultDriverOption.REQUEST_DEFAULT_IDEMPOTENCE, false);
         setHedging(config, settings);
         if (settings.tls().enabled()) setTls(config, settings.tls());
-        return config.build();
+        return config;
     }
 
     private static void setTimes(ProgrammaticDriverConfigLoaderBuilder config, CassandraSettings settings) {

@@ -100,7 +100,7 @@ final class CassandraStore implements EventStore {
             PersistenceSettings common, CassandraSettings settings, UnaryOperator<CqlSession> faults, Clocks clocks) {
         var url = CassandraUrl.parse(common.store());
         var keyspace = url.keyspace().isEmpty() ? settings.keyspace() : url.keyspace();
-        var session = faults.apply(CassandraConnection.openSession(url, settings));
+        var session = faults.apply(CassandraConnection.openSession(url, keyspace, settings));
         try {
             var ring = new RingChecks(session, keyspace, settings.scope());
             ring.requirePaxos();
@@ -129,7 +129,7 @@ final class CassandraStore implements EventStore {
     static String migrate(PersistenceSettings common, CassandraSettings settings) {
         var url = CassandraUrl.parse(common.store());
         var keyspace = url.keyspace().isEmpty() ? settings.keyspace() : url.keyspace();
-        try (var session = CassandraConnection.openSession(url, settings)) {
+        try (var session = CassandraConnection.openSession(url, keyspace, settings)) {
             return new CassandraSchema(session, keyspace, settings).migrate();
         } catch (DriverException failure) {
             throw unusable(failure);

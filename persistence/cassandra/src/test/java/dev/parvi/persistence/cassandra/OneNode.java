@@ -149,6 +149,7 @@ final class OneNode {
     private static CqlSession session() {
         var longTimeouts = DriverConfigLoader.programmaticBuilder()
                 .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofSeconds(20))
+                .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
                 .build();
         return CqlSession.builder()
                 .withConfigLoader(longTimeouts)
