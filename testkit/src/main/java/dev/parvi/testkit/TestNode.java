@@ -51,14 +51,17 @@ public interface TestNode extends AutoCloseable {
 
     /** Repeats a request until the status is 2xx. Returns the time since the start of the node. */
     default Duration awaitAnswer(String method, String url, String body) {
+        var begun = System.nanoTime();
         while (sinceStart().compareTo(START_MAX) < 0) {
             if (!isAlive()) throw new NotStarted("the node ended:\n" + logged());
             try {
                 if (send(method, url, body).statusCode() / 100 == 2) return sinceStart();
             } catch (IOException notYet) {
-                JsonRequests.pause(Duration.ofMillis(10));
+                // The node does not listen yet.
             }
-            JsonRequests.pause(Duration.ofMillis(10));
+            // Frequent requests would take CPU time from nodes that start slowly. The result is at most 2 % late.
+            JsonRequests.pause(
+                    Duration.ofNanos((System.nanoTime() - begun) / 50).plusMillis(10));
         }
         throw new NotStarted("no answer within " + START_MAX + ":\n" + logged());
     }
