@@ -48,8 +48,8 @@ class CrashScenario {
         var started = new ArrayList<ProcessNode>();
         for (var n = 0; n < 3; n++) {
             if (n < NODES.size() && NODES.get(n).isAlive()) continue;
-            if (n == NODES.size()) NODES.add(TestNode.start(shared));
-            else NODES.set(n, TestNode.start(shared));
+            if (n == NODES.size()) NODES.add(QuietNodes.start(shared));
+            else NODES.set(n, QuietNodes.start(shared));
             started.add(NODES.get(n));
         }
         started.forEach(TestNode::awaitReady);
@@ -100,7 +100,7 @@ class CrashScenario {
             var config = ConfigFactory.parseString("parvi.persistence.store = \"" + url + "\"")
                     .withFallback(ConfigFactory.load());
             EventStore.migrate(config);
-            for (var n = 0; n < 3; n++) nodes.add(TestNode.start(data, "--store", url));
+            for (var n = 0; n < 3; n++) nodes.add(QuietNodes.start(data, "--store", url));
             nodes.forEach(TestNode::awaitReady);
             try (var feed = FeedFollower.start(EventStore.open(config))) {
                 var driver = Driver.start(nodes, CLIENTS, ENTITIES, history);
@@ -168,7 +168,7 @@ class CrashScenario {
         awaitMore();
         var fault = System.nanoTime();
         nodes.forEach(TestNode::kill);
-        var restarted = TestNode.start(shared);
+        var restarted = QuietNodes.start(shared);
         NODES.set(0, restarted);
         nodes.replaceAll(dead -> restarted);
         restarted.awaitReady();

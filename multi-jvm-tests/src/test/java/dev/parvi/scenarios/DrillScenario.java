@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code parvi drill} as a user does. {@code EvidenceIT} runs the control, in which it must find violations. */
+@Order(4)
 class DrillScenario {
     @TempDir
     Path folder;

@@ -142,6 +142,7 @@ class FreezeAndCutScenario {
         EventStore.migrate(ConfigFactory.parseString("parvi.persistence.store = \"" + store + "\"")
                 .withFallback(ConfigFactory.load()));
         var arguments = new ArrayList<>(List.of("--store", store, "--set", STABLE_AFTER));
+        arguments.addAll(QuietNodes.ARGUMENTS);
         for (var setting : DelayedCommands.SETTINGS) arguments.addAll(List.of("--set", setting));
         for (var setting : settings) arguments.addAll(List.of("--set", setting));
         cluster = TestCluster.start(data, 3, arguments);

@@ -20,7 +20,7 @@ class LateRetryScenario {
     @Test
     void a_late_retry_gets_the_first_answer_and_changes_nothing() throws IOException {
         String generatedKey;
-        try (var node = TestNode.start(data).awaitReady()) {
+        try (var node = QuietNodes.start(data).awaitReady()) {
             generatedKey =
                     deposit(node, "").headers().firstValue("Idempotency-Key").orElseThrow();
             for (var n = 1; n < COMMANDS; n++)
@@ -28,7 +28,7 @@ class LateRetryScenario {
             assertReplayed(node, "k1", 2);
             node.kill();
         }
-        try (var node = TestNode.start(data).awaitReady()) {
+        try (var node = QuietNodes.start(data).awaitReady()) {
             for (var n : List.of(1, 150, 399)) assertReplayed(node, "k" + n, n + 1);
             assertReplayed(node, generatedKey, 1);
             assertThat(Driver.revision(TestNode.send("GET", node.url() + "/account/a", "")))

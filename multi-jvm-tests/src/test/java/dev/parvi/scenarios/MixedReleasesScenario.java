@@ -18,11 +18,13 @@ import java.util.jar.JarOutputStream;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code roll A B C}: two releases of an application in one cluster. The second one adds a command, an event and two fields. */
+@Order(3)
 class MixedReleasesScenario {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ENTITIES = 24;
@@ -51,7 +53,7 @@ class MixedReleasesScenario {
     }
 
     private TestNode start(Path release) {
-        return TestNode.start(folder.resolve("data"), "--entities", release.toString());
+        return QuietNodes.start(folder.resolve("data"), "--entities", release.toString());
     }
 
     @AfterEach
@@ -173,6 +175,7 @@ class MixedReleasesScenario {
             for (var count = 0; !isOver; count++) {
                 for (var attempt = 0; !isDone(count, attempt); attempt++) pause();
                 acknowledged++;
+                pause();
             }
         }
 
@@ -187,9 +190,10 @@ class MixedReleasesScenario {
             }
         }
 
+        /** Leaves CPU time for the nodes that start. */
         private static void pause() {
             try {
-                Thread.sleep(20);
+                Thread.sleep(100);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }
