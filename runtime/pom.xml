@@ -76,6 +76,11 @@
         <executions>
           <execution>
             <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <excludes>
+                <exclude>junit-platform.properties</exclude>
+              </excludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -25,9 +25,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Tests failures between an announcement and its append. */
+@Order(3)
 final class ChangeFeedIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

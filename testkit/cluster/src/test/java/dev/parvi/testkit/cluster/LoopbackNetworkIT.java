@@ -16,8 +16,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests connections between addresses through the kernel. */
+@ResourceLock("the firewall rules of this process")
 final class LoopbackNetworkIT {
     private static final int TIMEOUT_MILLIS = 60_000;
     /** On loopback, packets arrive at once or not at all. */

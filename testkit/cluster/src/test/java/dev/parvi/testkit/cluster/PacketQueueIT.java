@@ -27,8 +27,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests sockets between addresses whose packets are delayed and modified. */
+@ResourceLock("the firewall rules of this process")
 final class PacketQueueIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int SILENCE_MILLIS = 300;
