@@ -23,4 +23,6 @@ if [ ! -x "$home/bin/mvn" ]; then
   rm -rf "$staging"
   trap - EXIT
 fi
+# The long tests include benchmarks and drills that need the whole machine, so their modules run one at a time.
+[[ " $* " != *" -Dtest.without= "* ]] || set -- "$@" -T1
 exec "$home/bin/mvn" "$@"

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,34 +27,31 @@ class SlowBenchIT {
     Path folder;
 
     @Test
-    void normal_clients_are_served_despite_too_many_slow_senders() throws IOException {
-        var rows = run("--kinds=HEADER,BODY", "--connections=2000", "--set=parvi.http.connections-max=1024");
-
-        assertThat(rows).hasSize(4);
-        requireServed(rows, SlowClients.Kind.HEADER);
-        requireServed(rows, SlowClients.Kind.BODY);
-        assertThat(row(rows, "stock Pekko HTTP slow header").p99Millis()).isGreaterThan(4_900);
-    }
-
-    /** Each reader asks for long pages. With thousands of them, the result would depend on the speed of the machine. */
-    @Test
-    void normal_clients_are_served_despite_slow_readers() throws IOException {
-        requireServed(run("--no-stock", "--kinds=READ", "--connections=200"), SlowClients.Kind.READ);
-    }
-
-    private Map<String, Row> run(String... options) throws IOException {
+    void normal_clients_are_served_despite_too_many_slow_ones() throws IOException {
         var json = folder.resolve("slow.json");
-        var common =
-                Stream.of("slow", "--rate=20", "--seconds=6", "--set=parvi.http.head-timeout=60s", "--json=" + json);
-        var arguments = Stream.concat(common, Stream.of(options)).toArray(String[]::new);
-        assertThat(new CommandLine(new Bench()).execute(arguments)).isZero();
-        return rows(Files.readString(json));
-    }
 
-    private static void requireServed(Map<String, Row> rows, SlowClients.Kind kind) {
-        var row = row(rows, "node slow " + kind.word());
-        assertThat(row.failed()).as("failed beside slow %s", kind).isZero();
-        assertThat(row.p99Millis()).as("p99 beside slow %s", kind).isLessThan(4_500);
+        var exit = new CommandLine(new Bench())
+                .execute(
+                        "slow",
+                        "--connections=2000",
+                        "--rate=20",
+                        "--seconds=6",
+                        "--set=parvi.http.connections-max=1024",
+                        "--set=parvi.http.head-timeout=60s",
+                        "--json=" + json);
+
+        assertThat(exit).isZero();
+        var rows = rows(Files.readString(json));
+        assertThat(rows).hasSize(6);
+        for (var kind : SlowClients.Kind.values()) {
+            assertThat(row(rows, "node slow " + kind.word()).failed())
+                    .as("failed beside slow %s", kind)
+                    .isZero();
+            assertThat(row(rows, "node slow " + kind.word()).p99Millis())
+                    .as("p99 beside slow %s", kind)
+                    .isLessThan(4_500);
+        }
+        assertThat(row(rows, "stock Pekko HTTP slow header").p99Millis()).isGreaterThan(4_900);
     }
 
     private static Row row(Map<String, Row> rows, String name) {
