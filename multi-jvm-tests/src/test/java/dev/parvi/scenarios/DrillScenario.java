@@ -12,22 +12,26 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code parvi drill} as a user does. {@code EvidenceIT} runs the control, in which it must find violations. */
+/** Runs {@code parvi drill} as a user does. {@code SafetyIT} runs the controls, in which it must find violations. */
 @Order(4)
 class DrillScenario {
     @TempDir
     Path folder;
 
+    /** With this seed, a kill and a restart fit into the short time. */
     @Test
     void a_drill_passes_and_writes_its_report() throws Exception {
-        var drill = drill("--seed", "262", "--seconds", "10", "--nodes", "2", "--only", "kill-one");
+        var drill = drill("--seed", "1", "--seconds", "19", "--nodes", "2", "--only", "kill-one");
 
         assertThat(drill.exit).as(drill.output).isZero();
         assertThat(drill.answer)
                 .contains("\"passed\":true")
                 .contains("\"lost\":0")
                 .contains("\"undecided\":0");
-        assertThat(drill.report).contains("<h1>Passed</h1>").contains("parvi drill --seed 262 --seconds 10");
+        assertThat(drill.report)
+                .contains("<h1>Passed</h1>")
+                .contains("in 1 of 1 episodes")
+                .contains("parvi drill --seed 1 --seconds 19");
     }
 
     @Test
