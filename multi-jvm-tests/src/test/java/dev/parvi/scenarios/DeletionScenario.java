@@ -14,6 +14,7 @@ import dev.parvi.testkit.ProcessNode;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,7 +113,7 @@ class DeletionScenario {
     @Tag("long")
     @Test
     void deletions_under_load_and_a_freeze_are_permanent() throws IOException {
-        deletions_under_load_and_a_fault_are_permanent("freeze of one node for 10 s");
+        deletions_under_load_and_a_fault_are_permanent("freeze of one node");
     }
 
     @Tag("long")
@@ -137,9 +138,11 @@ class DeletionScenario {
     private List<ProcessNode> inject(String fault) {
         switch (fault) {
             case "kill -9 of one node" -> nodes.get(0).kill();
-            case "freeze of one node for 10 s" -> {
+            case "freeze of one node" -> {
                 nodes.get(0).freeze();
-                pause(Duration.ofSeconds(10));
+                // It resumes after its removal, however slow the machine is.
+                await().atMost(Duration.ofSeconds(180))
+                        .until(() -> hasRemovedAnother(nodes.get(1)) || hasRemovedAnother(nodes.get(2)));
                 nodes.get(0).thaw();
             }
             default -> {
@@ -151,6 +154,10 @@ class DeletionScenario {
             }
         }
         return nodes.subList(1, 3);
+    }
+
+    private static boolean hasRemovedAnother(TestNode node) throws IOException {
+        return Files.readString(node.log()).contains("SBR took decision");
     }
 
     /** Checks the answers of the nodes first, and the store after writes have stopped. */
@@ -172,6 +179,8 @@ class DeletionScenario {
         var viewer = end.getKey();
         // A node that is not serving yet returns 503. Any other status is final.
         var read = await().atMost(Duration.ofSeconds(180))
+                .failFast(
+                        () -> assertThat(witness.isAlive()).as(witness::logged).isTrue())
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(
                         () -> TestNode.send("GET", witness.url() + "/playback/" + viewer, ""),
