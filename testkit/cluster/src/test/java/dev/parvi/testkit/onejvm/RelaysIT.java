@@ -195,9 +195,8 @@ final class RelaysIT {
         private void listen(Socket call) {
             try (call) {
                 call.getInputStream().readNBytes(HEAD);
-                for (var next = call.getInputStream().read();
-                        next >= 0;
-                        next = call.getInputStream().read()) received.write(next);
+                // Copied byte by byte, the texts of two connections could be mixed.
+                call.getInputStream().transferTo(received);
             } catch (IOException ended) {
                 Relays.close(call);
             }
