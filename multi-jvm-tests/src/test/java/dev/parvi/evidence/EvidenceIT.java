@@ -13,15 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that clients see no error and lose nothing. Waiting times depend on the machine, so they are only printed. */
 class EvidenceIT {
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(12);
-    /** Longer than usual, so that a slow machine causes no error. */
-    private static final String LONG_TIMEOUT = "parvi.http.request-timeout=25s";
 
     @TempDir
     Path folder;
 
+    /** Uses a longer timeout than usual, so that a slow machine causes no error. */
     @Test
     void clients_of_the_other_nodes_see_no_error_when_one_is_killed() {
-        var longTimeout = List.of("--set", LONG_TIMEOUT);
+        var longTimeout = List.of("--set", "parvi.http.request-timeout=25s");
         try (var measuredCluster = MeasuredCluster.of(TestCluster.startInOneJvm(folder, 3, longTimeout))) {
             requireNoError(
                     "kill of the oldest node", measuredCluster.measure(Failure.KILL_OLDEST, Duration.ofSeconds(5)));
@@ -31,8 +30,7 @@ class EvidenceIT {
     @Tag("long")
     @Test
     void clients_of_the_other_nodes_see_no_error_when_one_is_killed_or_all_are_replaced() {
-        var settings = List.of("--set", LONG_TIMEOUT, "--set", "parvi.node.drain.notice=5s");
-        try (var measuredCluster = MeasuredCluster.start(folder, settings)) {
+        try (var measuredCluster = MeasuredCluster.start(folder, List.of("--set", "parvi.node.drain.notice=5s"))) {
             requireNoError(
                     "kill -9 of the oldest node", measuredCluster.measure(Failure.KILL_OLDEST, OBSERVATION_TIME));
             requireNoError("rolling restart", measuredCluster.roll());

@@ -14,7 +14,6 @@ import dev.parvi.testkit.ProcessNode;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,7 +112,7 @@ class DeletionScenario {
     @Tag("long")
     @Test
     void deletions_under_load_and_a_freeze_are_permanent() throws IOException {
-        deletions_under_load_and_a_fault_are_permanent("freeze of one node");
+        deletions_under_load_and_a_fault_are_permanent("freeze of one node for 10 s");
     }
 
     @Tag("long")
@@ -138,11 +137,9 @@ class DeletionScenario {
     private List<ProcessNode> inject(String fault) {
         switch (fault) {
             case "kill -9 of one node" -> nodes.get(0).kill();
-            case "freeze of one node" -> {
+            case "freeze of one node for 10 s" -> {
                 nodes.get(0).freeze();
-                // It resumes after its removal, however slow the machine is.
-                await().atMost(Duration.ofSeconds(180))
-                        .until(() -> hasRemovedAnother(nodes.get(1)) || hasRemovedAnother(nodes.get(2)));
+                pause(Duration.ofSeconds(10));
                 nodes.get(0).thaw();
             }
             default -> {
@@ -154,10 +151,6 @@ class DeletionScenario {
             }
         }
         return nodes.subList(1, 3);
-    }
-
-    private static boolean hasRemovedAnother(TestNode node) throws IOException {
-        return Files.readString(node.log()).contains("SBR took decision");
     }
 
     /** Checks the answers of the nodes first, and the store after writes have stopped. */

@@ -2,6 +2,7 @@ package dev.parvi.runtime.consumers;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
 import com.typesafe.config.ConfigFactory;
@@ -49,8 +50,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -483,11 +482,6 @@ class ConsumerWorkerTest {
     }
 
     /** Returns a store with other timers. */
-    /** Some tests wait six seconds for a timer, so the default of ten would be short on a busy machine. */
-    private static ConditionFactory await() {
-        return Awaitility.await().atMost(Duration.ofSeconds(60));
-    }
-
     private static EventStore answering(EventStore store, TimerStore timers) {
         return proxy(
                 EventStore.class,
