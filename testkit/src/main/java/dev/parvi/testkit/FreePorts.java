@@ -2,7 +2,8 @@ package dev.parvi.testkit;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -30,9 +31,12 @@ final class FreePorts {
         throw new IOException("no port from " + FIRST + " to " + (FIRST + COUNT - 1) + " is free");
     }
 
-    private static boolean isFree(int port) {
-        try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
+    /** Binds without listening: a process that another thread starts inherits the socket for a moment, and would block the port. */
+    static boolean isFree(int port) {
+        try (var socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            return true;
         } catch (IOException taken) {
             return false;
         }

@@ -21,7 +21,9 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("A process that another test starts would keep a closed port open for a moment.")
 final class RelaysIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
