@@ -122,9 +122,9 @@ record DrillResult(
         if (!stalls.isEmpty())
             remarks.add(String.format(
                     Locale.ROOT,
-                    "The machine stalled %d times, for %.1f s in total: waits during these periods say"
+                    "The machine stalled %s, for %.1f s in total: waits during these periods say"
                             + " nothing about the cluster. Lost or repeated commands would still count.",
-                    stalls.size(),
+                    stalls.size() == 1 ? "once" : stalls.size() + " times",
                     stalled.toMillis() / 1e3));
         return remarks;
     }
@@ -135,9 +135,10 @@ record DrillResult(
         if (passed())
             return String.format(
                     Locale.ROOT,
-                    "PASSED: %,d commands acknowledged, none lost, none applied twice, all read as stored, with %,d faults.",
+                    "PASSED: %,d commands acknowledged, none lost, none applied twice, all read as stored, with %,d %s.",
                     counts.acknowledged(),
-                    faults());
+                    faults(),
+                    faults() == 1 ? "fault" : "faults");
         if (verdict.holds()) return "FAILED: " + violations().get(0) + '.';
         var found = new ArrayList<String>();
         verdict.violations().forEach((check, count) -> {
