@@ -20,6 +20,7 @@ import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.watch.LocalNode;
 import dev.parvi.runtime.watch.PeriodicTask;
 import dev.parvi.runtime.watch.ProcessCrashDetector;
+import dev.parvi.runtime.watch.ReturnDetector;
 import dev.parvi.runtime.watch.StaleLockBreaker;
 import dev.parvi.runtime.watch.TcpFailureDetector;
 import dev.parvi.sharding.ShardedEntities;
@@ -204,7 +205,7 @@ final class NodeStarter {
                 components.contactPoint(), self.address().toString(), self.longUid()));
     }
 
-    /** Starts the TCP failure detector, the connectors and the consumers as soon as the node is a member of the cluster. */
+    /** Starts the detectors of lost and returning nodes, the connectors and the consumers as soon as the node is a member of the cluster. */
     private void startWhenUp(
             MemberDirectory directory,
             List<EntityType<?, ?>> types,
@@ -214,6 +215,7 @@ final class NodeStarter {
             up.complete(null);
             var ports = TcpFailureDetector.start(system, settings.outboundHost());
             termination.thenRun(ports::close);
+            ReturnDetector.start(system);
             if (!settings.runsConsumers()) return;
             connections.start(entities, StoreOwnership.name(settings, directory));
             Supplier<CompletableFuture<Void>> consuming = consumers.isEmpty()

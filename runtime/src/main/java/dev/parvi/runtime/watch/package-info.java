@@ -9,7 +9,8 @@
  * <ul>
  *   <li>refused twice: the process is gone, and the node is removed at once;
  *   <li>no answer three times, and missed by the failure detector: the host is unreachable, and the node is removed at once;
- *   <li>accepted, but missed: the process may come back, and the split-brain resolver waits for {@code stable-after}.
+ *   <li>accepted, but missed: the process may come back, and the split-brain resolver waits for {@code stable-after}. If it comes back,
+ *       {@link dev.parvi.runtime.watch.ReturnDetector} gives all nodes the same time again to notice that.
  * </ul>
  *
  * <p>A node is removed this way only if more than half of the nodes remain. Requests that were waiting for it are then sent again under their
