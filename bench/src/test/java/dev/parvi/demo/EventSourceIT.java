@@ -16,6 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(300)
 final class EventSourceIT {
+    /** A closed stream counts until two heartbeats have been sent. With the default, that is as long as the page waits. */
+    private static final String HEARTBEAT = "parvi.http.streams.heartbeat=1s";
+
     private static final String FOLLOW = """
             name => {
                 const source = new EventSource('/account/alice/events');
@@ -29,7 +32,7 @@ final class EventSourceIT {
     @Test
     void a_page_gets_every_event_while_its_node_is_full_drains_and_restarts(@TempDir Path folder) throws IOException {
         try (var chromium = OpenConsole.requireChromium();
-                var node = TestNode.start(folder, "--set", "parvi.http.streams.streams-max=1")) {
+                var node = TestNode.start(folder, "--set", "parvi.http.streams.streams-max=1", "--set", HEARTBEAT)) {
             node.awaitReady();
             deposit(node);
             var page = chromium.page(800, 600, ColorScheme.LIGHT);
