@@ -9,6 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /** Tests that clients see no error and lose nothing. Waiting times depend on the machine, so they are only printed. */
 class EvidenceIT {
@@ -27,6 +29,8 @@ class EvidenceIT {
         }
     }
 
+    /** Runs alone: the default request timeout is a deadline that nodes can miss if other clusters use the same processors. */
+    @ResourceLock(Resources.GLOBAL)
     @Tag("long")
     @Test
     void clients_of_the_other_nodes_see_no_error_when_one_is_killed_or_all_are_replaced() {
