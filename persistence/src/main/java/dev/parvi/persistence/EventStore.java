@@ -30,6 +30,9 @@ public interface EventStore extends AutoCloseable {
     /** The id under which the {@linkplain dev.parvi.persistence.schema.SchemaCheck schemas} of all stored events are kept. */
     String SCHEMAS = ".schema";
 
+    /** The id under which the names of {@linkplain dev.parvi.persistence.schema.StoredConsumers all consumers} are kept. */
+    String CONSUMER_CATALOG = ".consumers";
+
     /** The id under which the state of the {@linkplain dev.parvi.persistence.schema.IndexCatalog indexes} is kept. */
     String INDEXES = ".indexes";
 

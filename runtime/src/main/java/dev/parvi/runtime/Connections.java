@@ -5,6 +5,8 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.HttpSettings;
+import dev.parvi.persistence.schema.ConsumerCheck;
+import dev.parvi.protobuf.DeclaredConsumer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +43,17 @@ final class Connections {
             if (!names.add(consumer.name()))
                 throw new IllegalArgumentException("Two consumers are called \"" + consumer.name() + "\"");
         return together;
+    }
+
+    /** Describes the result of {@link #with} for the catalog of the store. */
+    List<DeclaredConsumer> describe(List<EventConsumer<?>> consumers) {
+        var configured = all.stream()
+                .flatMap(each -> each.consumers().stream())
+                .map(EventConsumer::name)
+                .toList();
+        return consumers.stream()
+                .map(consumer -> ConsumerCheck.describe(consumer, configured.contains(consumer.name())))
+                .toList();
     }
 
     void start(EntityClient entities, String cluster) {

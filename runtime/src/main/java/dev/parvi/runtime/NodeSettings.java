@@ -30,6 +30,7 @@ public record NodeSettings(
         Path data,
         List<Path> entityFolders,
         List<String> acceptedChanges,
+        List<String> removedConsumers,
         LogStyle log,
         String host,
         int port,
@@ -72,6 +73,7 @@ public record NodeSettings(
         managementNames = List.copyOf(managementNames);
         entityFolders = List.copyOf(entityFolders);
         acceptedChanges = List.copyOf(acceptedChanges);
+        removedConsumers = List.copyOf(removedConsumers);
     }
 
     /** Reads the settings. Throws {@link StartFailure} that names the invalid key. */
@@ -82,6 +84,7 @@ public record NodeSettings(
                 Path.of(config.getString(AT + "data")),
                 config.getStringList(AT + "entities").stream().map(Path::of).toList(),
                 config.getStringList(AT + "accepted-changes"),
+                config.getStringList(AT + "removed-consumers"),
                 LogStyle.of(config.getString(AT + "log")),
                 config.getString(AT + "host"),
                 config.getInt(AT + "port"),

@@ -105,7 +105,8 @@ final class NodeStarter {
             system = Optional.of(ActorSystem.create(SYSTEM, setup.and(new NodeSetup(settings))));
             var store = openStore(system.get());
             StoreOwnership.require(store, settings, directory, storage.giveUpAfter());
-            var unserved = StoredSchemas.require(store, shown, settings, storage.giveUpAfter());
+            var unserved = StoredSchemas.require(
+                    store, shown, connections.describe(consumers), settings, storage.giveUpAfter());
             var hasIndexes = declareIndexes(store, entities);
             var served = new ArrayList<>(entities);
             served.add(new Probe());

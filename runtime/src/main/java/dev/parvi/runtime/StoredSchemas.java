@@ -3,8 +3,10 @@ package dev.parvi.runtime;
 import dev.parvi.entity.EntityType;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
+import dev.parvi.persistence.schema.ConsumerCheck;
 import dev.parvi.persistence.schema.SchemaCheck;
 import dev.parvi.persistence.schema.SchemaCheck.Problem;
+import dev.parvi.protobuf.DeclaredConsumer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +14,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Prevents a node from serving entities whose stored events its code would misread. */
+/** Prevents a node from serving entities whose stored data its code would misread, and from losing a consumer. */
 final class StoredSchemas {
     private static final Logger LOG = LoggerFactory.getLogger(StoredSchemas.class);
 
@@ -26,23 +28,39 @@ final class StoredSchemas {
      * @return the entity types in the store that this node does not serve, each with the most similar name of one that it does
      */
     static Map<String, String> require(
-            EventStore store, List<EntityType<?, ?>> types, NodeSettings settings, Duration timeout) {
+            EventStore store,
+            List<EntityType<?, ?>> types,
+            List<DeclaredConsumer> consumers,
+            NodeSettings settings,
+            Duration timeout) {
         try {
-            return UnusableStore.retryFor(() -> require(store, types, settings.acceptedChanges()), timeout);
+            return UnusableStore.retryFor(() -> require(store, types, consumers, settings), timeout);
         } catch (UnusableStore failure) {
             throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(failure.getMessage()));
         }
     }
 
-    private static Map<String, String> require(EventStore store, List<EntityType<?, ?>> types, List<String> accepted) {
-        if (!accepted.isEmpty()) LOG.warn("parvi.node.accepted-changes: events of {} may be misread", accepted);
+    /** Records nothing before all comparisons have passed, because a recorded release may always return. */
+    private static Map<String, String> require(
+            EventStore store, List<EntityType<?, ?>> types, List<DeclaredConsumer> declared, NodeSettings settings) {
+        var accepted = settings.acceptedChanges();
+        if (!accepted.isEmpty()) LOG.warn("parvi.node.accepted-changes: stored data of {} may be misread", accepted);
         SchemaCheck check;
+        ConsumerCheck consumers;
         do {
+            consumers = new ConsumerCheck(store, types, declared, settings.removedConsumers());
+            // A node without consumers repeats nothing, and a copy of production data has no settings for Kafka.
+            if (settings.runsConsumers() && !consumers.problems().isEmpty())
+                throw StartFailure.usage(consumers.problems().get(0).what() + ".");
             check = new SchemaCheck(store, types);
             check.firstProblem(accepted).ifPresent(problem -> {
                 throw refusal(problem);
             });
-        } while (!check.record());
+        } while (!check.record() || !consumers.record());
+        for (var missing : consumers.missing())
+            LOG.warn(
+                    "The store has the consumer \"{}\", but this node does not. If it was removed, add it to parvi.node.removed-consumers.",
+                    missing.getName());
         var served = types.stream().map(EntityType::name).toList();
         var unserved = new TreeMap<String, String>();
         for (var type : check.unserved()) unserved.put(type, ConfigLayers.Spelling.nearest(type, served));

@@ -38,6 +38,7 @@ class NodeSettingsTest {
             Map.entry("parvi.node.drain.requests", "8s"),
             Map.entry("parvi.node.consumers", "off"),
             Map.entry("parvi.node.accepted-changes", "[account]"),
+            Map.entry("parvi.node.removed-consumers", "[mails]"),
             Map.entry("pekko.remote.artery.advanced.tcp.outbound-client-hostname", "127.0.0.4"));
 
     @Test
@@ -47,6 +48,7 @@ class NodeSettingsTest {
                         "node",
                         "",
                         Path.of("data"),
+                        List.of(),
                         List.of(),
                         List.of(),
                         NodeSettings.LogStyle.AUTO,
@@ -77,6 +79,7 @@ class NodeSettingsTest {
                         Path.of("d"),
                         List.of(Path.of("a"), Path.of("b")),
                         List.of("account"),
+                        List.of("mails"),
                         NodeSettings.LogStyle.JSON,
                         "127.0.0.2",
                         1,

@@ -23,7 +23,7 @@ public final class SchemaCheck {
 
     private final EventStore store;
     private final Collection<EntityType<?, ?>> types;
-    private final StoredCatalog catalog;
+    private final StoredMessage<SchemaCatalog> catalog;
     private final Map<String, EventSchema> stored = new TreeMap<>();
 
     /** Reads the schemas of the store. */
@@ -39,10 +39,10 @@ public final class SchemaCheck {
     public SchemaCheck(EventStore store, Collection<EntityType<?, ?>> types, Collection<EntityType<?, ?>> inUse) {
         this.store = store;
         this.types = types;
-        this.catalog = StoredCatalog.of(store);
-        var schemas = !catalog.exists()
+        this.catalog = StoreReads.get(StoredCatalog.schemas(store));
+        var schemas = catalog.revision() == 0
                 ? new StoredTypes(store).find()
-                : catalog.schemas().getSchemasList();
+                : catalog.message().getSchemasList();
         schemas.forEach(schema -> stored.put(schema.getEntityType(), schema));
         for (var type : inUse)
             stored.computeIfPresent(
@@ -150,7 +150,7 @@ public final class SchemaCheck {
             if (!isKnown(before, declared) || !changes(type, before).isEmpty())
                 next.put(type.name(), SchemaComparison.of(before, declared).merged());
         }
-        return catalog.exists() && next.equals(stored)
+        return catalog.revision() > 0 && next.equals(stored)
                 || catalog.replace(
                         store,
                         SchemaCatalog.newBuilder().addAllSchemas(next.values()).build());

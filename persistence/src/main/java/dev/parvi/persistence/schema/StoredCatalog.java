@@ -1,35 +1,67 @@
 package dev.parvi.persistence.schema;
 
+import com.google.protobuf.Message;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
+import dev.parvi.protobuf.DeclaredConsumer;
+import dev.parvi.protobuf.EventSchema;
+import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.SchemaCatalog;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
-/** The schemas in a store. */
+/** Copies what a store knows about its releases to an export, and back. Throws {@link UnusableStore} if the store does not respond. */
 public final class StoredCatalog {
-    private final StoredMessage<SchemaCatalog> stored;
+    private StoredCatalog() {}
 
-    private StoredCatalog(StoredMessage<SchemaCatalog> stored) {
-        this.stored = stored;
+    static CompletableFuture<StoredMessage<SchemaCatalog>> schemas(EventStore store) {
+        return StoredMessage.read(store, EventStore.SCHEMAS, SchemaCatalog.getDefaultInstance());
     }
 
-    /** Reads the latest catalog. Throws {@link UnusableStore} if the store does not respond. */
-    public static StoredCatalog of(EventStore store) {
-        return new StoredCatalog(
-                StoreReads.get(StoredMessage.read(store, EventStore.SCHEMAS, SchemaCatalog.getDefaultInstance())));
+    /** Returns a header with the catalog of the store. */
+    public static ExportHeader.Builder export(EventStore store) {
+        return ExportHeader.newBuilder()
+                .setSchemas(StoreReads.get(schemas(store)).message())
+                .setConsumers(StoreReads.get(StoredConsumers.read(store)).message());
     }
 
-    /** Returns whether the store has a catalog. */
-    boolean exists() {
-        return stored.revision() > 0;
+    /** Adds the catalog of an export. The target keeps the entries that it has, because its nodes have compared their code with them. */
+    public static void add(EventStore target, ExportHeader header) {
+        update(
+                target,
+                () -> schemas(target),
+                own -> own.toBuilder()
+                        .addAllSchemas(others(
+                                header.getSchemas().getSchemasList(), own.getSchemasList(), EventSchema::getEntityType))
+                        .build());
+        var consumers = header.getConsumers();
+        update(
+                target,
+                () -> StoredConsumers.read(target),
+                own -> own.toBuilder()
+                        .addAllConsumers(
+                                others(consumers.getConsumersList(), own.getConsumersList(), DeclaredConsumer::getName))
+                        .addAllReleases(others(consumers.getReleasesList(), own.getReleasesList(), digest -> digest))
+                        .build());
     }
 
-    /** Returns the latest schemas; none if the store has no catalog. */
-    public SchemaCatalog schemas() {
-        return stored.message();
+    private static <T> List<T> others(List<T> exported, List<T> own, Function<T, ?> key) {
+        var known = own.stream().map(key).collect(Collectors.toSet());
+        return exported.stream()
+                .filter(each -> !known.contains(key.apply(each)))
+                .toList();
     }
 
-    /** Stores the next catalog. Returns false, and stores nothing, if another node has stored one in the meantime. */
-    public boolean replace(EventStore store, SchemaCatalog next) {
-        return stored.replace(store, next);
+    private static <M extends Message> void update(
+            EventStore store, Supplier<CompletableFuture<StoredMessage<M>>> read, UnaryOperator<M> change) {
+        while (true) {
+            var stored = StoreReads.get(read.get());
+            var next = change.apply(stored.message());
+            if (next.equals(stored.message()) || stored.replace(store, next)) return;
+        }
     }
 }

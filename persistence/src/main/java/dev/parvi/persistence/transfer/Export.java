@@ -10,7 +10,6 @@ import dev.parvi.persistence.schema.StoredCatalog;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportCheckpoint;
 import dev.parvi.protobuf.ExportFooter;
-import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.ExportedEvent;
 import dev.parvi.protobuf.ExportedEvents;
 import dev.parvi.protobuf.ExportedSnapshot;
@@ -93,10 +92,9 @@ public final class Export {
     public Totals to(OutputStream stream) throws IOException {
         var out = ExportFile.Writer.begin(stream);
         out.write(ExportBlock.newBuilder()
-                .setHeader(ExportHeader.newBuilder()
+                .setHeader(StoredCatalog.export(store)
                         .setPrefix(prefix)
-                        .setTimeMillis(Instant.now().toEpochMilli())
-                        .setSchemas(StoredCatalog.of(store).schemas()))
+                        .setTimeMillis(Instant.now().toEpochMilli()))
                 .build());
         return run(out, "");
     }
@@ -126,6 +124,7 @@ public final class Export {
     static boolean isOfThisStore(String entity) {
         return entity.equals(ClusterClaim.ENTITY)
                 || entity.equals(EventStore.SCHEMAS)
+                || entity.equals(EventStore.CONSUMER_CATALOG)
                 || entity.equals(EventStore.INDEXES)
                 || entity.startsWith(EventStore.CONSUMERS);
     }

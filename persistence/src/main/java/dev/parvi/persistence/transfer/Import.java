@@ -3,9 +3,7 @@ package dev.parvi.persistence.transfer;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.schema.StoredCatalog;
 import dev.parvi.persistence.schema.StoredIndexes;
-import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.ExportedEvents;
-import dev.parvi.protobuf.SchemaCatalog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -72,7 +70,8 @@ public final class Import {
             var isWhole = false;
             for (var block = in.next(); block.isPresent(); block = in.next()) {
                 isWhole = block.get().hasFooter();
-                if (block.get().hasHeader()) store(block.get().getHeader().getSchemas());
+                if (block.get().hasHeader())
+                    StoredCatalog.add(target, block.get().getHeader());
                 if (block.get().hasEvents()) enqueue(block.get().getEvents(), threads);
                 progress.on(tally.totals(), size > 0 ? (double) in.position() / size : -1);
             }
@@ -90,20 +89,6 @@ public final class Import {
             threads.forEach(Thread::interrupt);
             StoredIndexes.invalidate(target);
         }
-    }
-
-    /** The target keeps the schemas that it has, because its nodes have compared their entities with them. */
-    private void store(SchemaCatalog schemas) {
-        var current = StoredCatalog.of(target);
-        var known = current.schemas().getSchemasList().stream()
-                .map(EventSchema::getEntityType)
-                .toList();
-        var added = schemas.getSchemasList().stream()
-                .filter(schema -> !known.contains(schema.getEntityType()))
-                .toList();
-        if (!added.isEmpty())
-            current.replace(
-                    target, current.schemas().toBuilder().addAllSchemas(added).build());
     }
 
     private void enqueue(ExportedEvents events, List<ImportThread> threads) throws InterruptedException {

@@ -34,6 +34,10 @@ public final class EventSchemas {
 
     /** Returns a digest that identifies the declaration of a release. */
     public static ByteString digest(EventSchema declared) {
+        return digest(declared.toByteString());
+    }
+
+    public static ByteString digest(ByteString declared) {
         try {
             return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(declared.toByteArray()));
         } catch (NoSuchAlgorithmException impossible) {
