@@ -82,7 +82,7 @@ final class CassandraStore implements EventStore {
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings);
         this.lists = new Lists(requests, listCql, appends, conditionalWrites, histories, clocks.millis());
         this.writes = new AppendQueue(lists::execute, common, settings, counters);
-        this.timers = new Timers(requests, timerCql, writes::append);
+        this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos());
     }
 
     static CassandraStore open(PersistenceSettings common, CassandraSettings settings) {

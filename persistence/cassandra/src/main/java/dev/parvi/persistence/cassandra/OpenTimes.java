@@ -2,11 +2,12 @@ package dev.parvi.persistence.cassandra;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Knows from which time on the timers of one owner must be read: there are no rows before this limit. A timer with an earlier time lowers it.
- * The limit does not depend on the clock, which may have been wrong when it was computed. Thread-safe.
+ * Knows from which time on the timers of one owner must be read: this process knows no rows before this limit. A timer with an earlier
+ * time lowers it, and so does a row of another process that a sweep finds. Thread-safe.
  *
  * <p>The timestamps of stored limits grow with the revisions of the owner, so a process that was replaced can no longer change the limit. A
  * process that has stored no timers must not change it either, because the previous one may still add some.
@@ -16,6 +17,9 @@ final class OpenTimes {
     private static final long LOWER_MILLIS = Duration.ofMinutes(5).toMillis();
 
     private static final long STORED_EVERY_MILLIS = Duration.ofSeconds(10).toMillis();
+
+    /** A row before the limit is overlooked for about this long at most. */
+    private static final long SWEEP_EVERY_NANOS = Duration.ofMinutes(10).toNanos();
 
     /** Later than the microseconds of a clock, which were used before. */
     private static final long TIMESTAMP_MIN = 1L << 52;
@@ -29,6 +33,7 @@ final class OpenTimes {
     private long storedMillis;
     private long timestamp;
     private boolean isFenced;
+    private OptionalLong sweptNanos = OptionalLong.empty();
     private Reading reading = new Reading(0);
     /** The first time of the rows that the reading may have missed, because they were written during it. */
     private long missedMillis;
@@ -56,8 +61,20 @@ final class OpenTimes {
     /** Announces rows after the limit. Call {@link #end} when they are written. */
     synchronized void begin(long firstMillis) {
         writing.merge(firstMillis, 1, Integer::sum);
+        lower(firstMillis);
+    }
+
+    /** Includes the rows from this time on in the next reading. */
+    synchronized void lower(long firstMillis) {
         fromMillis = Math.min(fromMillis, firstMillis);
         missedMillis = Math.min(missedMillis, firstMillis);
+    }
+
+    /** Returns whether the times before the limit must be read now: first when the owner has moved here, and then regularly. */
+    synchronized boolean beginSweep(long nowNanos) {
+        if (sweptNanos.isPresent() && nowNanos - sweptNanos.getAsLong() < SWEEP_EVERY_NANOS) return false;
+        sweptNanos = OptionalLong.of(nowNanos);
+        return true;
     }
 
     /** Records that a limit from {@link #begin(long, long)} was stored. */

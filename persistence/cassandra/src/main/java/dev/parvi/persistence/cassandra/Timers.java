@@ -9,28 +9,49 @@ import dev.parvi.persistence.EventStore.Append;
 import dev.parvi.persistence.EventStore.AppendResult;
 import dev.parvi.persistence.EventStore.Appended;
 import dev.parvi.persistence.TimerStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores timers with plain writes, whose timestamps grow with the revisions of the entity and of the owner. The changes of a worker that was
  * replaced are therefore harmless even if they arrive late: the new worker makes the same changes, and these win.
+ *
+ * <p>Reads begin at a {@linkplain OpenTimes limit}, so that they need not skip all deleted rows. A late write of a replaced worker can land
+ * before that limit, above all if a clock that is far ahead has moved it. No timer depends on the limit, therefore: a sweep regularly reads
+ * the times before it in the background, and lowers it to the first timer that it finds.
  */
 final class Timers implements TimerStore {
+    private static final Logger LOG = LoggerFactory.getLogger(Timers.class);
+
+    /** Cassandra counts deleted rows against its thresholds for an hour, so a sweep reads twice that period in short parts. */
+    private static final long SWEPT_IN_PARTS_MILLIS = Duration.ofHours(2).toMillis();
+
+    private static final long PART_MILLIS = Duration.ofMinutes(5).toMillis();
+
     private final Requests requests;
     private final TimerCql cql;
     private final Function<Append, CompletableFuture<AppendResult>> append;
+    private final LongSupplier nanos;
     private final Map<String, CompletableFuture<OpenTimes>> openTimes = new ConcurrentHashMap<>();
 
-    Timers(Requests requests, TimerCql cql, Function<Append, CompletableFuture<AppendResult>> append) {
+    Timers(
+            Requests requests,
+            TimerCql cql,
+            Function<Append, CompletableFuture<AppendResult>> append,
+            LongSupplier nanos) {
         this.requests = requests;
         this.cql = cql;
         this.append = append;
+        this.nanos = nanos;
     }
 
     @Override
@@ -78,12 +99,34 @@ final class Timers implements TimerStore {
     public CompletableFuture<List<Timer>> due(String owner, long untilMillis, int max) {
         return openTimes(owner).thenCompose(open -> {
             var reading = open.read();
+            if (open.beginSweep(nanos.getAsLong())) sweep(owner, open, Math.min(reading.fromMillis, untilMillis));
             return due(owner, reading.fromMillis, untilMillis, max).thenCompose(found -> {
                 var first = found.isEmpty() ? untilMillis : found.get(0).timeMillis();
                 return open.advance(reading, first)
                         .map(limit -> requests.send(cql.moveDone(owner, limit)).thenApply(moved -> found))
                         .orElseGet(() -> CompletableFuture.completedFuture(found));
             });
+        });
+    }
+
+    private void sweep(String owner, OpenTimes open, long endMillis) {
+        var unused = sweep(owner, open, 0, endMillis).exceptionally(failure -> {
+            LOG.warn(
+                    "{}: the search for overlooked timers failed and is repeated later: {}",
+                    owner,
+                    Requests.unwrap(failure).toString());
+            return null;
+        });
+    }
+
+    private CompletableFuture<Void> sweep(String owner, OpenTimes open, long fromMillis, long endMillis) {
+        if (fromMillis >= endMillis) return CompletableFuture.completedFuture(null);
+        var next =
+                Math.max(endMillis - SWEPT_IN_PARTS_MILLIS, fromMillis + Math.min(PART_MILLIS, endMillis - fromMillis));
+        return due(owner, fromMillis, next - 1, 1).thenCompose(found -> {
+            if (found.isEmpty()) return sweep(owner, open, next, endMillis);
+            open.lower(found.get(0).timeMillis());
+            return CompletableFuture.completedFuture(null);
         });
     }
 

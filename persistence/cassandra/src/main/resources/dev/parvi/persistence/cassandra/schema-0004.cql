@@ -11,9 +11,9 @@ CREATE TABLE IF NOT EXISTS timer(
   PRIMARY KEY((owner, entity), name)
 );
 
--- The timers of an owner by time. A row counts only if "timer" has the same revision. All rows before "done" have been deleted; reads begin
--- there, because they would have to skip too many deleted rows otherwise. The timestamp of a write is the time of the row: Cassandra forgets
--- deleted rows only if all that is written later has a greater timestamp.
+-- The timers of an owner by time. A row counts only if "timer" has the same revision. Frequent reads begin at "done", because they would
+-- have to skip too many deleted rows otherwise, and only a rare sweep reads the rows before it. The timestamp of a write is the time of the
+-- row: Cassandra forgets deleted rows only if all that is written later has a greater timestamp.
 CREATE TABLE IF NOT EXISTS timer_time(
   owner text,
   time bigint,

@@ -3,18 +3,27 @@ package dev.parvi.persistence.cassandra;
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.google.protobuf.ByteString;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Appended;
 import dev.parvi.persistence.TimerStore.Change;
+import dev.parvi.persistence.TimerStore.Postponement;
 import dev.parvi.persistence.TimerStore.Timer;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class TimersIT {
     private static final String OWNER = ".consumer/ends/0-3";
+    private static final long DAY = Duration.ofDays(1).toMillis();
 
     private final String url = OneNode.emptyUrl(getClass());
 
@@ -101,6 +110,95 @@ final class TimersIT {
         try (var store = OneNode.open(url)) {
             assertThat(get(store.timers().due(OWNER, now + 600_000, 10))).containsExactly(timer);
         }
+    }
+
+    @Test
+    void a_timer_that_arrives_after_a_clock_far_ahead_has_moved_the_limit_is_only_delayed() {
+        var now = System.currentTimeMillis();
+        var timer = timer("end", now);
+        var elapsedNanos = new AtomicLong();
+        var clocks = new Clocks(() -> System.nanoTime() + elapsedNanos.get(), System::currentTimeMillis);
+        var isSent = new CompletableFuture<Void>();
+        var mayArrive = new CompletableFuture<Void>();
+        try (var replaced = open(session -> delayingTimes(session, isSent, mayArrive), Clocks.SYSTEM);
+                var store = open(session -> session, clocks)) {
+            var late = replaced.timers().change(appendOf(OWNER, 0, "replaced", "changed"), List.of(Change.set(timer)));
+            get(isSent);
+            assertThat(get(store.recover(OWNER))).isEqualTo(1);
+            store.timers().recover(OWNER);
+            set(store, 1, List.of(timer("later", now + 2 * DAY)));
+            assertThat(get(store.timers().due(OWNER, now + DAY, 10))).isEmpty();
+            mayArrive.complete(null);
+            assertThat(get(late)).isEqualTo(new Appended(1));
+            awaitDue(
+                    store,
+                    now + 60_000,
+                    timer,
+                    () -> elapsedNanos.addAndGet(Duration.ofMinutes(10).toNanos()));
+        }
+        try (var store = OneNode.open(url)) {
+            awaitDue(store, now + DAY, timer, () -> {});
+            get(store.timers().remove(OWNER, List.of(timer)));
+            assertThat(get(store.timers().due(OWNER, now + DAY, 10))).isEmpty();
+        }
+    }
+
+    @Test
+    void a_replaced_owner_with_a_clock_far_ahead_hides_no_retry_of_the_new_one() {
+        var now = System.currentTimeMillis();
+        var timer = timer("end", now);
+        try (var replaced = OneNode.open(url);
+                var store = OneNode.open(url)) {
+            set(replaced, 0, List.of(timer));
+            assertThat(get(store.timers().due(OWNER, now, 10))).containsExactly(timer);
+            get(replaced.timers().postpone(OWNER, List.of(new Postponement(timer, now + 365 * DAY))));
+            assertThat(get(replaced.timers().due(OWNER, now + 364 * DAY, 10))).isEmpty();
+            get(store.timers().postpone(OWNER, List.of(new Postponement(timer, now + 1_000))));
+        }
+        try (var store = OneNode.open(url)) {
+            awaitDue(store, now + 60_000, timer.at(now + 1_000), () -> {});
+        }
+    }
+
+    @Test
+    void a_timer_before_the_limit_is_found_behind_many_that_were_removed() {
+        var now = System.currentTimeMillis();
+        var removed = IntStream.range(0, 2 * OneNode.ROWS_SKIPPED_MAX)
+                .mapToObj(n -> timer("t" + n, now - DAY + n))
+                .toList();
+        try (var store = OneNode.open(url)) {
+            set(store, 0, removed);
+            get(store.timers().remove(OWNER, removed));
+            assertThat(get(store.timers().due(OWNER, now, 10))).isEmpty();
+        }
+        storeElsewhere(now - DAY + removed.size());
+        try (var store = OneNode.open(url)) {
+            awaitDue(store, now, timer("end", now - DAY + removed.size()), () -> {});
+        }
+    }
+
+    private static void awaitDue(EventStore store, long untilMillis, Timer timer, Runnable beforeEachRead) {
+        await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+            beforeEachRead.run();
+            assertThat(get(store.timers().due(OWNER, untilMillis, 10))).containsExactly(timer);
+        });
+    }
+
+    private EventStore open(UnaryOperator<CqlSession> faults, Clocks clocks) {
+        return CassandraStore.open(OneNode.settings(url), CassandraSettings.from(OneNode.config(url)), faults, clocks);
+    }
+
+    /** Holds back the rows of timers by time, as a paused node does. */
+    private static CqlSession delayingTimes(
+            CqlSession real, CompletableFuture<Void> isSent, CompletableFuture<Void> mayArrive) {
+        return InterceptedSession.sending(real, request -> {
+            var query = request instanceof BoundStatement bound
+                    ? bound.getPreparedStatement().getQuery()
+                    : "";
+            if (!query.contains("timer_time(owner, time, entity, name, revision)")) return real.executeAsync(request);
+            isSent.complete(null);
+            return mayArrive.thenCompose(now -> real.executeAsync(request));
+        });
     }
 
     /** Stores a timer as a node would whose clock had this time. */
