@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +57,10 @@ final class ReplayCode {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private final Map<String, Integer> lambdas = new HashMap<>();
     private final StringBuilder text = new StringBuilder();
+    /** The entity and the classes with code that replay can reach. */
+    private final Set<ClassNode> used = new LinkedHashSet<>();
+
+    private boolean readsFields;
 
     /**
      * @param messages receives the message types that the code uses
@@ -67,8 +72,18 @@ final class ReplayCode {
 
     String text() {
         reachInstance(Type.getInternalName(entity));
-        for (var next = waiting.poll(); next != null; next = waiting.poll()) next.run();
+        while (!waiting.isEmpty()) {
+            for (var next = waiting.poll(); next != null; next = waiting.poll()) next.run();
+            if (readsFields) reachInitializers();
+        }
         return text.toString();
+    }
+
+    /** An initializer may change the fields of other classes, for example by filling a table. That matters only if replay uses a field. */
+    private void reachInitializers() {
+        for (var type : lineage(Type.getInternalName(entity)))
+            reach(type, method -> method.name.equals("<init>") && !Initializers.isEmptyConstructor(method));
+        for (var type : List.copyOf(used)) reach(type, method -> method.name.equals("<clinit>"));
     }
 
     /** Adds all methods that other code may call on an instance. Methods with a command context are left out, because replay has none. */
@@ -91,7 +106,7 @@ final class ReplayCode {
     /** Code that has a class may look up instances that its initializer creates, such as enum values. */
     private void reachClass(String name) {
         reachInstance(name);
-        reachMethod(name, "<clinit>", "()V");
+        for (var type : lineage(name)) reach(type, Initializers::isStatic);
     }
 
     private void reachMethod(String owner, String name, String descriptor) {
@@ -102,7 +117,8 @@ final class ReplayCode {
     /** A field gets its value from the initializers of its class, or is a constant. */
     private void reachField(String owner, String name) {
         for (var type : lineage(owner)) {
-            reach(type, method -> method.name.startsWith("<"));
+            readsFields = true;
+            reach(type, method -> method.name.startsWith("<") || Initializers.sets(method, name));
             for (var field : type.fields)
                 if (field.name.equals(name) && field.value != null && reached.add(type.name + "." + name))
                     text.append(type.name)
@@ -115,6 +131,7 @@ final class ReplayCode {
     }
 
     private void reach(ClassNode type, Predicate<MethodNode> isReached) {
+        used.add(type);
         type.methods.stream()
                 .filter(isReached)
                 .sorted(Comparator.comparing(method -> method.name + method.desc))
@@ -194,6 +211,7 @@ final class ReplayCode {
             bytes[VERSION_OFFSET] = (byte) Math.min(bytes[VERSION_OFFSET], LATEST_VERSION);
             var node = new ClassNode();
             new ClassReader(bytes).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+            Initializers.split(node);
             return node;
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
@@ -233,6 +251,9 @@ final class ReplayCode {
         @Override
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
             follow(bootstrap);
+            // A lambda is an instance of this interface, whose default methods other code may call.
+            var result = Type.getReturnType(descriptor);
+            if (result.getSort() == Type.OBJECT) reachInstance(result.getInternalName());
             for (var argument : arguments) follow(argument);
             super.visitInvokeDynamicInsn(name, descriptor, bootstrap, arguments);
         }

@@ -19,7 +19,11 @@
  * <p>Reachability is determined without running the code, and conservatively. A call reaches the method that it names, in the named class
  * and its supertypes. A class that is instantiated, or named as a constant, contributes all its instance methods, because other code may
  * call them through a superclass or an interface. A field contributes the initializers of its class, and so does a class that is named as a
- * constant, because enum values are looked up that way.
+ * constant, because enum values are looked up that way. A lambda contributes the default methods of its interface.
+ *
+ * <p>Initializers may also change the fields of other classes. So if replay uses any field, the constructors of the entity and the static
+ * initializers of all classes with reached code are included. A constant that only calls the JDK, and the table of an enum switch, are
+ * included only if replay uses their own field.
  *
  * <p>Only code from the entity's class loader is included. The JDK, Protobuf, SLF4J and Parvi with its libraries are not: their new
  * releases must not cause a full replay. For the same reason, the generated superclass of the entity and the code of generated messages are

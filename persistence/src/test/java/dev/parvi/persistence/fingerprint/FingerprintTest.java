@@ -34,11 +34,27 @@ class FingerprintTest {
 
             public final class Till extends TillEntity {
                 private static final long[] FEES = {1, 2};
+                private static final java.util.List<String> NAMES = java.util.List.of("ann");
+                private static final java.util.List<Long> LIMITS = java.util.List.of(70L);
+                private static final LongUnaryOperator SCALED = (Scale) cents -> cents;
+
+                static {
+                    Rates.TABLE.put("box", 21L);
+                }
+
+                public Till() {
+                    Rates.base = 22;
+                }
+
                 private final long step = 5;
                 private final LongUnaryOperator rounded = cents -> cents - cents % step;
 
                 @Override
                 protected Effect<?> sell(LedgerState state, CommandContext context) {
+                    switch (java.time.Month.valueOf(NAMES.get(0))) {
+                        case MAY -> throw new IllegalStateException();
+                        default -> {}
+                    }
                     LongUnaryOperator raised = cents -> cents + 20;
                     return persist(Ledger.added(limited(raised.applyAsLong(30)))).thenReply(after -> after);
                 }
@@ -52,7 +68,11 @@ class FingerprintTest {
                     Rule rule = new Discount();
                     LongUnaryOperator doubled = cents -> 2 * cents;
                     var cents = doubled.applyAsLong(rule.apply(event.getAmount())) + Rule.tax(event.getAmount())
-                            + Kind.valueOf("PLAIN").rate();
+                            + Kind.valueOf("PLAIN").rate() + Rates.of("box") + Bonus.of() + SCALED.applyAsLong(LIMITS.get(0));
+                    switch (java.time.DayOfWeek.of(1)) {
+                        case MONDAY -> cents++;
+                        default -> {}
+                    }
                     return state.toBuilder().setTotal(rounded.applyAsLong(cents) + FEES[0]).build();
                 }
             }
@@ -86,6 +106,34 @@ class FingerprintTest {
 
                 static long unused(long cents) {
                     return cents / 8;
+                }
+            }
+
+            class Rates {
+                static final java.util.Map<String, Long> TABLE = new java.util.HashMap<>();
+                static long base;
+
+                static long of(String name) {
+                    return base + TABLE.get(name);
+                }
+            }
+
+            class Bonus {
+                static {
+                    Rates.TABLE.put("bonus", 23L);
+                }
+
+                static long of() {
+                    return Rates.of("bonus");
+                }
+            }
+
+            interface Scale extends LongUnaryOperator {
+                long scale(long cents);
+
+                @Override
+                default long applyAsLong(long cents) {
+                    return scale(cents) * 24;
                 }
             }
 
@@ -125,6 +173,12 @@ class FingerprintTest {
                 "cents - 9 | cents - 10",
                 "return 11 | return 12",
                 "setTotal | setEvents",
+                "21L | 31L",
+                "base = 22 | base = 32",
+                "23L | 33L",
+                "* 24 | * 34",
+                "70L | 71L",
+                "case MONDAY | case FRIDAY",
             })
     void all_code_that_a_replay_uses_changes_the_fingerprint(String before, String after) {
         assertThat(changed(before, after)).isNotEqualTo(unchanged());
@@ -138,6 +192,8 @@ class FingerprintTest {
                 "Math.min(cents, 40) | Math.max(cents, 50)",
                 "LongUnaryOperator raised = | LongUnaryOperator other = cents -> cents; LongUnaryOperator raised =",
                 "cents / 8 | cents / 9",
+                "of(\"ann\") | of(\"bob\")",
+                "case MAY | case JUNE",
                 "return Ledger.TYPE | return java.util.Objects.requireNonNull(Ledger.TYPE)",
                 "import com.google.protobuf.Message; | import com.google.protobuf.Message; /* one more line */",
             })
