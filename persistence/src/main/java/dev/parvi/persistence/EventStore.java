@@ -30,6 +30,9 @@ public interface EventStore extends AutoCloseable {
     /** The id under which the {@linkplain dev.parvi.persistence.schema.SchemaCheck schemas} of all stored events are kept. */
     String SCHEMAS = ".schema";
 
+    /** The id under which the {@linkplain dev.parvi.persistence.schema.RpcCheck schemas} of stored requests and replies are kept. */
+    String RPCS = ".rpcs";
+
     /** The id under which the names of {@linkplain dev.parvi.persistence.schema.StoredConsumers all consumers} are kept. */
     String CONSUMER_CATALOG = ".consumers";
 

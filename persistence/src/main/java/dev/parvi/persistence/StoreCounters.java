@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 public final class StoreCounters {
     private static final Logger LOG = LoggerFactory.getLogger(EventStore.class);
 
-    private static final Set<String> SHARED =
-            Set.of(ClusterClaim.ENTITY, EventStore.SCHEMAS, EventStore.CONSUMER_CATALOG, EventStore.INDEXES);
+    private static final Set<String> SHARED = Set.of(
+            ClusterClaim.ENTITY, EventStore.SCHEMAS, EventStore.RPCS, EventStore.CONSUMER_CATALOG, EventStore.INDEXES);
 
     private final LongAdder commits = new LongAdder();
     private final LongAdder failed = new LongAdder();

@@ -2,26 +2,31 @@ package dev.parvi.protobuf;
 
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.TextFormat;
 import dev.parvi.protobuf.Mistake.Place;
 import dev.parvi.protobuf.schema.EventSchemas;
 import dev.parvi.protobuf.schema.SchemaChange;
 import dev.parvi.protobuf.schema.SchemaComparison;
+import dev.parvi.protobuf.schema.StoredData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 
 /**
- * The file {@code item.proto.lock} beside {@code item.proto}: the events as released, in protobuf's text format with one field a line. An
- * author creates it empty; from then on, the build adds what is new and rejects what stored events would not survive.
+ * The file {@code item.proto.lock} beside {@code item.proto}: the events, requests and replies as released, in protobuf's text format with one field a line. An
+ * author creates it empty; from then on, the build adds what is new and rejects what stored data would not survive.
  */
 final class SchemaLock {
     private static final String HEADER = """
-            # The events of this .proto file as released. Each build adds what is new, and fails if stored events would be misread. Commit this file.
+            # The events and commands of this .proto file as released. Each build adds what is new, and fails if stored data would be misread. Commit this file.
             # A field that no release has had may be deleted from it.
             """;
 
@@ -29,6 +34,8 @@ final class SchemaLock {
     private final Path folder;
     private final Sources sources = new Sources();
     private final List<Mistake> mistakes = new ArrayList<>();
+    /** A message may be part of events, requests and replies, but each of its fields is reported once. */
+    private final Set<String> reported = new HashSet<>();
 
     /**
      * @param folder the folder of the sources
@@ -55,30 +62,50 @@ final class SchemaLock {
         return mistakes.stream().sorted().toList();
     }
 
-    private SchemaCatalog merge(FileDescriptor file, Path lock, String text, List<EntityModel> entities) {
-        var locked = new LinkedHashMap<String, EventSchema>();
-        for (var schema : parse(lock, text).getSchemasList()) locked.put(schema.getEntityType(), schema);
-        for (var entity : entities) {
-            if (!entity.service().getFile().equals(file)) continue;
-            var comparison = SchemaComparison.of(
-                    locked.getOrDefault(entity.typeName(), EventSchema.getDefaultInstance()),
-                    EventSchemas.of(entity.typeName(), entity.event()));
-            for (var change : comparison.changes())
-                mistakes.add(new Mistake(
-                        place(change),
-                        change.what(),
-                        change.instead() + "; or, if no release has had it, delete it from " + file.getName()
-                                + ".lock"));
-            locked.put(
-                    entity.typeName(),
-                    comparison.merged().toBuilder().clearReleases().build());
-        }
-        return SchemaCatalog.newBuilder().addAllSchemas(locked.values()).build();
+    private LockFile merge(FileDescriptor file, Path lock, String text, List<EntityModel> entities) {
+        var locked = parse(lock, text);
+        var own = entities.stream()
+                .filter(entity -> entity.service().getFile().equals(file))
+                .toList();
+        return LockFile.newBuilder()
+                .addAllSchemas(merge(StoredData.EVENTS, locked.getSchemasList(), own))
+                .addAllRequests(merge(StoredData.REQUESTS, locked.getRequestsList(), own))
+                .addAllReplies(merge(StoredData.REPLIES, locked.getRepliesList(), own))
+                .build();
     }
 
-    private static SchemaCatalog parse(Path lock, String text) {
+    private Collection<EventSchema> merge(StoredData data, List<EventSchema> schemas, List<EntityModel> entities) {
+        var locked = new LinkedHashMap<String, EventSchema>();
+        for (var schema : schemas) locked.put(schema.getEntityType(), schema);
+        for (var entity : entities) {
+            var name = entity.typeName();
+            var declared =
+                    switch (data) {
+                        case EVENTS -> EventSchemas.of(name, entity.event());
+                        case REQUESTS -> EventSchemas.ofRequests(name, entity.service());
+                        case REPLIES -> EventSchemas.ofReplies(name, entity.service());
+                    };
+            var comparison =
+                    SchemaComparison.of(data, locked.getOrDefault(name, EventSchema.getDefaultInstance()), declared);
+            for (var change : comparison.changes()) report(change, entity.service());
+            locked.put(name, comparison.merged().toBuilder().clearReleases().build());
+        }
+        return locked.values();
+    }
+
+    private void report(SchemaChange change, ServiceDescriptor service) {
+        var isOfService = change.type().equals(service.getFullName());
+        if (!reported.add(change.type() + " " + (isOfService ? change.rpc() : change.number()))) return;
+        mistakes.add(new Mistake(
+                isOfService ? sources.of(service) : place(change),
+                change.what(),
+                change.instead() + (isOfService ? "; or, if none is scheduled" : "; or, if no release has had it")
+                        + ", delete it from " + service.getFile().getName() + ".lock"));
+    }
+
+    private static LockFile parse(Path lock, String text) {
         try {
-            return TextFormat.parse(text, SchemaCatalog.class);
+            return TextFormat.parse(text, LockFile.class);
         } catch (TextFormat.ParseException unreadable) {
             throw new IllegalArgumentException(lock + " is not readable: " + unreadable.getMessage(), unreadable);
         }
@@ -94,10 +121,18 @@ final class SchemaLock {
         return sources.of(values, values.findValueByNumber(change.number()));
     }
 
-    private static String toText(SchemaCatalog catalog) {
-        var text = new StringBuilder(HEADER);
-        for (var schema : catalog.getSchemasList()) {
-            text.append("schemas {\n  ")
+    private static String toText(LockFile lock) {
+        return HEADER
+                + toText("schemas", lock.getSchemasList())
+                + toText("requests", lock.getRequestsList())
+                + toText("replies", lock.getRepliesList());
+    }
+
+    private static String toText(String name, List<EventSchema> schemas) {
+        var text = new StringBuilder();
+        for (var schema : schemas) {
+            text.append(name)
+                    .append(" {\n  ")
                     .append(line(schema.toBuilder().clearTypes()))
                     .append('\n');
             for (var type : schema.getTypesList()) {

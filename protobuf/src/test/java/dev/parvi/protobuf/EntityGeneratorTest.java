@@ -3,6 +3,7 @@ package dev.parvi.protobuf;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.compiler.PluginProtos.CodeGeneratorRequest;
@@ -12,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -206,12 +208,71 @@ final class EntityGeneratorTest {
                 .startsWith("The lock file cannot be used: " + lock + " is not readable: ");
     }
 
+    @Test
+    void a_lock_file_with_only_events_gets_the_commands_and_rejects_their_removal(@TempDir Path folder)
+            throws IOException {
+        var lock = Files.writeString(
+                Files.createDirectory(folder.resolve("mistakes")).resolve("good.proto.lock"), """
+                schemas {
+                  entity_type: "good" event_names: "mistakes.common.Event"
+                  types {
+                    name: "mistakes.common.Event" file: "mistakes/common.proto"
+                    fields { number: 1 names: "changed" kind: "message" type: "mistakes.common.Changed" oneof: "event" }
+                  }
+                }
+                """);
+        var option = "lock=" + folder;
+
+        assertThat(generateParts(option, "mistakes/good.proto").getError()).isEmpty();
+        var released = Files.readString(lock);
+        assertThat(released)
+                .contains("fields { names: \"Change\" type: \"mistakes.common.Request\" }")
+                .contains("fields { names: \"Change\" type: \"mistakes.common.Reply\" }");
+
+        Files.writeString(lock, released.replace("names: \"Change\"", "names: \"Create\""));
+        assertThat(generateParts(option, "mistakes/good.proto").getError().lines())
+                .containsExactly(
+                        "1 mistake",
+                        "mistakes/good.proto:11: the command Create is missing in mistakes.good.Thing; keep its rpc until all scheduled"
+                                + " commands of this name are sent; or, if none is scheduled, delete it from mistakes/good.proto.lock");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Request, requests", "Reply, replies"})
+    void a_lock_file_rejects_changes_of_requests_and_replies(String message, String data, @TempDir Path folder)
+            throws IOException {
+        var lock = Files.createDirectory(folder.resolve("mistakes")).resolve("good.proto.lock");
+        var released = """
+                %s {
+                  entity_type: "good"
+                  types { name: "mistakes.good.Thing" fields { names: "Change" type: "Old" } }
+                  types { name: "Old" fields { number: 1 names: "cents" kind: "int64" } }
+                }
+                """;
+        Files.writeString(lock, released.formatted(data));
+        var known = descriptors();
+        var common = requireNonNull(known.get("mistakes/common.proto")).toBuilder();
+        for (var type : common.getMessageTypeBuilderList())
+            if (type.getName().equals(message))
+                type.addFieldBuilder().setName("days").setNumber(1).setType(FieldDescriptorProto.Type.TYPE_INT64);
+        known = new HashMap<>(known);
+        known.put(common.getName(), common.build());
+
+        assertThat(generateParts(known, "lock=" + folder, "mistakes/good.proto").getError())
+                .contains("days of mistakes.common." + message + " has the number 1, which belongs to cents in stored "
+                        + data);
+    }
+
     private static CodeGeneratorResponse generate(String... files) {
         return generateParts("", files);
     }
 
     private static CodeGeneratorResponse generateParts(String option, String... files) {
-        var known = descriptors();
+        return generateParts(descriptors(), option, files);
+    }
+
+    private static CodeGeneratorResponse generateParts(
+            Map<String, FileDescriptorProto> known, String option, String... files) {
         var needed = new LinkedHashSet<String>();
         for (var file : files) addWithImports(file, known, needed);
         var request = CodeGeneratorRequest.newBuilder().setParameter(option);

@@ -84,7 +84,7 @@ public record NodeSettings(
                 Path.of(config.getString(AT + "data")),
                 config.getStringList(AT + "entities").stream().map(Path::of).toList(),
                 config.getStringList(AT + "accepted-changes"),
-                config.getStringList(AT + "removed-consumers"),
+                removedConsumers(config),
                 LogStyle.of(config.getString(AT + "log")),
                 config.getString(AT + "host"),
                 config.getInt(AT + "port"),
@@ -116,6 +116,11 @@ public record NodeSettings(
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException(key + ": " + wrong.getMessage(), wrong);
         }
+    }
+
+    /** Reads this setting alone, for commands that start no node. */
+    public static List<String> removedConsumers(Config config) {
+        return reading(() -> config.getStringList(AT + "removed-consumers"));
     }
 
     /** Reads the settings of any module. Throws {@link StartFailure} instead of the exception of the module for an invalid value. */

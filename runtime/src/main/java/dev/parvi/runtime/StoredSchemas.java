@@ -4,6 +4,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.schema.ConsumerCheck;
+import dev.parvi.persistence.schema.RpcCheck;
 import dev.parvi.persistence.schema.SchemaCheck;
 import dev.parvi.persistence.schema.SchemaCheck.Problem;
 import dev.parvi.protobuf.DeclaredConsumer;
@@ -21,7 +22,7 @@ final class StoredSchemas {
     private StoredSchemas() {}
 
     /**
-     * Compares the entity types of this node with the store, and records them there. Throws {@link StartFailure} if stored events would be
+     * Compares the entity types of this node with the store, and records them there. Throws {@link StartFailure} if stored data would be
      * misread, unless the settings accept it.
      *
      * @param timeout how long to wait for a store that does not respond yet
@@ -46,6 +47,7 @@ final class StoredSchemas {
         var accepted = settings.acceptedChanges();
         if (!accepted.isEmpty()) LOG.warn("parvi.node.accepted-changes: stored data of {} may be misread", accepted);
         SchemaCheck check;
+        RpcCheck rpcs;
         ConsumerCheck consumers;
         do {
             consumers = new ConsumerCheck(store, types, declared, settings.removedConsumers());
@@ -53,10 +55,10 @@ final class StoredSchemas {
             if (settings.runsConsumers() && !consumers.problems().isEmpty())
                 throw StartFailure.usage(consumers.problems().get(0).what() + ".");
             check = new SchemaCheck(store, types);
-            check.firstProblem(accepted).ifPresent(problem -> {
-                throw refusal(problem);
-            });
-        } while (!check.record() || !consumers.record());
+            check.firstProblem(accepted).ifPresent(StoredSchemas::refuse);
+            rpcs = new RpcCheck(store, types, List.of(), consumers.all());
+            rpcs.firstProblem(accepted).ifPresent(StoredSchemas::refuse);
+        } while (!check.record() || !rpcs.record() || !consumers.record());
         for (var missing : consumers.missing())
             LOG.warn(
                     "The store has the consumer \"{}\", but this node does not. If it was removed, add it to parvi.node.removed-consumers.",
@@ -74,9 +76,9 @@ final class StoredSchemas {
                 + "\".";
     }
 
-    private static StartFailure refusal(Problem problem) {
+    private static void refuse(Problem problem) {
         var example = problem.example().isEmpty() ? "" : " This affects " + problem.example() + ".";
-        return StartFailure.usage("Stored events of " + problem.entityType() + " do not fit " + problem.what() + "."
+        throw StartFailure.usage(problem.data() + " of " + problem.entityType() + " do not fit " + problem.what() + "."
                 + example + " To start nevertheless, add " + problem.entityType() + " to parvi.node.accepted-changes.");
     }
 }

@@ -9,6 +9,7 @@ import dev.parvi.persistence.schema.SchemaCheck.Problem;
 import dev.parvi.protobuf.ConsumerCatalog;
 import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.schema.EventSchemas;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -66,6 +67,32 @@ public final class ConsumerCheck {
     }
 
     /**
+     * Reads the consumers of the store for a release of which only the code is known, not the settings. It is assumed to keep the consumers that settings
+     * declare.
+     *
+     * @param inUse the consumers of the release that uses the store, for stores of releases that recorded none
+     */
+    public static ConsumerCheck ofCode(
+            EventStore store,
+            Collection<EntityType<?, ?>> types,
+            Collection<EventConsumer<?>> consumers,
+            Collection<EventConsumer<?>> inUse,
+            Collection<String> removed) {
+        var declared = new ArrayList<DeclaredConsumer>();
+        consumers.forEach(consumer -> declared.add(describe(consumer, false)));
+        for (var consumer :
+                StoreReads.get(StoredConsumers.read(store)).message().getConsumersList())
+            if (consumer.getConfigured() && !removed.contains(consumer.getName())) declared.add(consumer);
+        var check = new ConsumerCheck(store, types, declared, removed);
+        for (var consumer : inUse) {
+            var known = check.stored.getOrDefault(consumer.name(), DeclaredConsumer.getDefaultInstance());
+            if (known.getEntityType().isEmpty() && !removed.contains(consumer.name()))
+                check.stored.put(consumer.name(), describe(consumer, false));
+        }
+        return check;
+    }
+
+    /**
      * Describes a consumer of a release.
      *
      * @param isConfigured whether settings declare it instead of a class
@@ -86,6 +113,13 @@ public final class ConsumerCheck {
                 .collect(Collectors.joining("\n", type.name() + "\n", "\n"));
         return EventSchemas.digest(ByteString.copyFromUtf8(names)
                 .concat(type.service().getFile().toProto().toByteString()));
+    }
+
+    /** Returns the consumers of the store and of this release, except those that were removed. */
+    public Collection<DeclaredConsumer> all() {
+        var all = new TreeMap<>(stored);
+        declared.forEach(consumer -> all.put(consumer.getName(), consumer));
+        return all.values();
     }
 
     /** Returns the consumers in the store that this release lacks, although they are or may be of its entity types. */
@@ -110,7 +144,7 @@ public final class ConsumerCheck {
                 .filter(before -> before.getEntityType().isEmpty()
                         ? !added.isEmpty()
                         : !catalog.message().getReleasesList().contains(release.get(before.getEntityType())))
-                .map(before -> new Problem(before.getEntityType(), explain(before), ""))
+                .map(before -> new Problem("Consumers", before.getEntityType(), explain(before), ""))
                 .toList();
     }
 
@@ -144,12 +178,10 @@ public final class ConsumerCheck {
      */
     public boolean record() {
         if (!problems().isEmpty()) return true;
-        var consumers = new TreeMap<>(stored);
-        declared.forEach(consumer -> consumers.put(consumer.getName(), consumer));
         var releases = new LinkedHashSet<>(catalog.message().getReleasesList());
         releases.addAll(release.values());
         var next = ConsumerCatalog.newBuilder()
-                .addAllConsumers(consumers.values())
+                .addAllConsumers(all())
                 .addAllReleases(releases)
                 .setHasPositions(hasPositions)
                 .build();

@@ -6,8 +6,8 @@ import dev.parvi.persistence.UnusableStore;
 import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.SchemaCatalog;
 import dev.parvi.protobuf.schema.EventSchemas;
-import dev.parvi.protobuf.schema.SchemaChange;
 import dev.parvi.protobuf.schema.SchemaComparison;
+import dev.parvi.protobuf.schema.StoredData;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -16,10 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** One comparison of a store with the entity types of a release. Blocks until the store responds; throws {@link UnusableStore} if it fails. */
+/** One comparison of the events in a store with the entity types of a release. Blocks until the store responds; throws {@link UnusableStore} if it fails. */
 public final class SchemaCheck {
     /** Nodes search this long, once for each store and type. */
-    private static final Duration UNDECLARED_MAX = Duration.ofSeconds(10);
+    static final Duration UNDECLARED_MAX = Duration.ofSeconds(10);
 
     private final EventStore store;
     private final Collection<EntityType<?, ?>> types;
@@ -55,12 +55,18 @@ public final class SchemaCheck {
     }
 
     /**
-     * A change because of which stored events would be misread, or not read at all.
+     * A change because of which stored data would be misread, or not read at all.
      *
+     * @param data the kind of data as the subject of a sentence, such as "Stored events"
      * @param what the change and what to do instead, without a full stop
-     * @param example the id and revision of an affected event; empty for a renamed service
+     * @param example an affected event or command; empty for a renamed service or consumer
      */
-    public record Problem(String entityType, String what, String example) {}
+    public record Problem(String data, String entityType, String what, String example) {
+        /** Creates a problem of events. */
+        public Problem(String entityType, String what, String example) {
+            this("Stored events", entityType, what, example);
+        }
+    }
 
     /** Returns the dangerous changes that affect stored events. Searches all events if necessary, a few minutes for 100 million. */
     public List<Problem> problems() {
@@ -86,7 +92,7 @@ public final class SchemaCheck {
         var before = stored.get(type.name());
         if (before == null) return renamed(type);
         var scan = new EventScan(store, type, max);
-        var problems = scan.affected(changes(type, before));
+        var problems = scan.affected(compare(type).changesAtStart());
         return problems.isEmpty() && !isComplete(before) ? scan.undeclared(undeclaredMax) : problems;
     }
 
@@ -95,20 +101,12 @@ public final class SchemaCheck {
         return schema.getTypesCount() > 0;
     }
 
-    private static List<SchemaChange> changes(EntityType<?, ?> type, EventSchema before) {
-        var declared = declared(type);
-        var isKnown = isKnown(before, declared);
-        return SchemaComparison.of(before, declared).changes().stream()
-                .filter(change -> !(isKnown && change.allowsReturn()))
-                .toList();
+    private SchemaComparison compare(EntityType<?, ?> type) {
+        return SchemaComparison.of(StoredData.EVENTS, before(type.name()), declared(type));
     }
 
     private static EventSchema declared(EntityType<?, ?> type) {
         return EventSchemas.of(type.name(), type.event().getDescriptorForType());
-    }
-
-    private static boolean isKnown(EventSchema before, EventSchema declared) {
-        return before.getReleasesList().contains(EventSchemas.digest(declared));
     }
 
     private EventSchema before(String type) {
@@ -144,12 +142,7 @@ public final class SchemaCheck {
      */
     public boolean record() {
         var next = new TreeMap<>(stored);
-        for (var type : types) {
-            var declared = declared(type);
-            var before = before(type.name());
-            if (!isKnown(before, declared) || !changes(type, before).isEmpty())
-                next.put(type.name(), SchemaComparison.of(before, declared).merged());
-        }
+        types.forEach(type -> next.put(type.name(), compare(type).mergedAtStart()));
         return catalog.revision() > 0 && next.equals(stored)
                 || catalog.replace(
                         store,

@@ -6,6 +6,7 @@ import dev.parvi.persistence.UnusableStore;
 import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.ExportHeader;
+import dev.parvi.protobuf.RpcCatalog;
 import dev.parvi.protobuf.SchemaCatalog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,10 +23,15 @@ public final class StoredCatalog {
         return StoredMessage.read(store, EventStore.SCHEMAS, SchemaCatalog.getDefaultInstance());
     }
 
+    static CompletableFuture<StoredMessage<RpcCatalog>> rpcs(EventStore store) {
+        return StoredMessage.read(store, EventStore.RPCS, RpcCatalog.getDefaultInstance());
+    }
+
     /** Returns a header with the catalog of the store. */
     public static ExportHeader.Builder export(EventStore store) {
         return ExportHeader.newBuilder()
                 .setSchemas(StoreReads.get(schemas(store)).message())
+                .setRpcs(StoreReads.get(rpcs(store)).message())
                 .setConsumers(StoreReads.get(StoredConsumers.read(store)).message());
     }
 
@@ -37,6 +43,15 @@ public final class StoredCatalog {
                 own -> own.toBuilder()
                         .addAllSchemas(others(
                                 header.getSchemas().getSchemasList(), own.getSchemasList(), EventSchema::getEntityType))
+                        .build());
+        var rpcs = header.getRpcs();
+        update(
+                target,
+                () -> rpcs(target),
+                own -> own.toBuilder()
+                        .addAllRequests(
+                                others(rpcs.getRequestsList(), own.getRequestsList(), EventSchema::getEntityType))
+                        .addAllReplies(others(rpcs.getRepliesList(), own.getRepliesList(), EventSchema::getEntityType))
                         .build());
         var consumers = header.getConsumers();
         update(

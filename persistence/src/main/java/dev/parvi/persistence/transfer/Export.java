@@ -124,6 +124,7 @@ public final class Export {
     static boolean isOfThisStore(String entity) {
         return entity.equals(ClusterClaim.ENTITY)
                 || entity.equals(EventStore.SCHEMAS)
+                || entity.equals(EventStore.RPCS)
                 || entity.equals(EventStore.CONSUMER_CATALOG)
                 || entity.equals(EventStore.INDEXES)
                 || entity.startsWith(EventStore.CONSUMERS);

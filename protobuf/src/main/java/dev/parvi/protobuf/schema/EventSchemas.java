@@ -1,10 +1,13 @@
 package dev.parvi.protobuf.schema;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.OptionsProto;
 import dev.parvi.protobuf.SchemaField;
@@ -14,8 +17,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 
-/** Describes the events of an entity type as this release declares them. */
+/** Describes the stored messages of an entity type as this release declares them. Stores have digests of the results, so they must not change. */
 public final class EventSchemas {
     private final Map<String, SchemaType> types = new LinkedHashMap<>();
 
@@ -28,6 +32,36 @@ public final class EventSchemas {
         return EventSchema.newBuilder()
                 .setEntityType(entityType)
                 .addAllEventNames(StoredNames.of(event))
+                .addAllTypes(schemas.types.values())
+                .build();
+    }
+
+    /** Returns the declaration of the requests of all commands. */
+    public static EventSchema ofRequests(String entityType, ServiceDescriptor service) {
+        return of(entityType, service, MethodDescriptor::getInputType);
+    }
+
+    /** Returns the declaration of the replies of all commands. */
+    public static EventSchema ofReplies(String entityType, ServiceDescriptor service) {
+        return of(entityType, service, MethodDescriptor::getOutputType);
+    }
+
+    private static EventSchema of(
+            String entityType, ServiceDescriptor service, Function<MethodDescriptor, Descriptor> message) {
+        var schemas = new EventSchemas();
+        var rpcs = SchemaType.newBuilder()
+                .setName(service.getFullName())
+                .setFile(service.getFile().getName());
+        for (var rpc : service.getMethods()) {
+            if (rpc.getOptions().getIdempotencyLevel() == IdempotencyLevel.NO_SIDE_EFFECTS) continue;
+            schemas.add(message.apply(rpc));
+            rpcs.addFields(SchemaField.newBuilder()
+                    .addNames(rpc.getName())
+                    .setType(message.apply(rpc).getFullName()));
+        }
+        return EventSchema.newBuilder()
+                .setEntityType(entityType)
+                .addTypes(rpcs)
                 .addAllTypes(schemas.types.values())
                 .build();
     }

@@ -1,28 +1,41 @@
 package dev.parvi.protobuf.schema;
 
-import dev.parvi.protobuf.EventRecord;
-import java.util.function.Predicate;
+import com.google.protobuf.ByteString;
+import java.util.function.BiPredicate;
 
 /**
- * A change after which stored events would be misread, or not read at all.
+ * A change after which stored messages would be misread, or not read at all.
  *
  * @param file the {@code .proto} file
- * @param type the full name of the message or enum
- * @param number the number of the field or value; 0 if the change concerns the whole message
+ * @param type the full name of the message, enum or service
+ * @param number the number of the field or value; 0 if the change concerns the whole type
+ * @param rpc the rpc whose requests or replies have changed; empty for events
  * @param what the change, without a full stop
  * @param instead what to do instead
- * @param allowsReturn whether a release that wrote earlier events may be started again nevertheless, as in a rolling update. It then rejects
- *     commands for entities with newer events, or misses what only the newer release can express
- * @param concerns whether an event has data that the change affects
+ * @param concerns whether a stored message has data that the change affects. Takes the type name of an event, or the rpc, and the message
  */
 public record SchemaChange(
         String file,
         String type,
         int number,
+        String rpc,
         String what,
         String instead,
-        boolean allowsReturn,
-        Predicate<EventRecord> concerns) {
+        Kind kind,
+        BiPredicate<String, ByteString> concerns) {
+
+    /** What follows from a change. */
+    public enum Kind {
+        /**
+         * The release lacks something. One that has run before may be started again nevertheless, as in a rolling update. It then rejects
+         * commands for entities with newer events, or misses what only the newer release can express.
+         */
+        LACKING,
+        /** Stored data gets another meaning. */
+        MISREAD,
+        /** Stored data gets another meaning, and the same values get another encoding. */
+        RENUMBERED
+    }
 
     @Override
     public String toString() {

@@ -1,10 +1,11 @@
 package dev.parvi.protobuf.schema;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.SchemaField;
 import dev.parvi.protobuf.SchemaType;
+import dev.parvi.protobuf.schema.SchemaChange.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -12,12 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the schema of stored events with the declaration of a release. */
+/** Compares the schema of stored events, requests or replies with the declaration of a release. */
 public final class SchemaComparison {
     /** The types that read every value of another one correctly. */
     private static final Map<String, Set<String>> WIDER = Map.of(
@@ -30,41 +32,71 @@ public final class SchemaComparison {
 
     private static final Set<String> NOT_PACKED = Set.of("string", "bytes", "message", "group");
 
+    private final StoredData data;
     private final EventSchema stored;
     private final EventSchema declared;
     private final Map<String, SchemaType> storedTypes;
+    private final Map<String, SchemaType> declaredTypes;
     private final Map<String, SchemaType.Builder> merged = new LinkedHashMap<>();
     private final Set<List<String>> compared = new HashSet<>();
     private final List<SchemaChange> changes = new ArrayList<>();
 
-    private SchemaComparison(EventSchema stored, EventSchema declared) {
+    /** The rpc that is being compared, with its stored message. For events, it has the event message and an empty name. */
+    private SchemaField root = SchemaField.getDefaultInstance();
+
+    private SchemaComparison(StoredData data, EventSchema stored, EventSchema declared) {
+        this.data = data;
         this.stored = stored;
         this.declared = declared;
-        this.storedTypes = stored.getTypesList().stream().collect(Collectors.toMap(SchemaType::getName, type -> type));
+        this.storedTypes = byName(stored);
+        this.declaredTypes = byName(declared);
         declared.getTypesList().forEach(type -> merged.put(type.getName(), type.toBuilder()));
     }
 
-    /** Compares the events of one entity type. */
-    public static SchemaComparison of(EventSchema stored, EventSchema declared) {
-        var comparison = new SchemaComparison(stored, declared);
+    private static Map<String, SchemaType> byName(EventSchema schema) {
+        return schema.getTypesList().stream().collect(Collectors.toMap(SchemaType::getName, type -> type));
+    }
+
+    /** Compares the events, requests or replies of one entity type. */
+    public static SchemaComparison of(StoredData data, EventSchema stored, EventSchema declared) {
+        var comparison = new SchemaComparison(data, stored, declared);
         comparison.compareNames();
-        if (stored.getTypesCount() > 0) comparison.compare(stored.getTypes(0), declared.getTypes(0));
+        if (stored.getTypesCount() == 0) return comparison;
+        if (data == StoredData.EVENTS) comparison.compareEvents(stored.getTypes(0), declared.getTypes(0));
+        else comparison.compareRpcs(stored.getTypes(0), declared.getTypes(0));
         return comparison;
     }
 
-    /** Returns the dangerous changes; empty if this release reads all stored events as they were meant. */
+    /** Returns the dangerous changes; empty if this release reads all stored messages as they were meant. */
     public List<SchemaChange> changes() {
         return Collections.unmodifiableList(changes);
     }
 
+    /** Returns the changes that matter when a node starts: a release that has run before may lack what later ones have added. */
+    public List<SchemaChange> changesAtStart() {
+        var hasRun = hasRun();
+        return changes.stream()
+                .filter(change -> !(hasRun && change.kind() == Kind.LACKING))
+                .toList();
+    }
+
+    /** Returns the schema to store when a node starts. The return of an earlier release keeps that of the later one, if it fits both. */
+    public EventSchema mergedAtStart() {
+        return hasRun() && changesAtStart().isEmpty() ? stored : merged();
+    }
+
+    private boolean hasRun() {
+        return stored.getReleasesList().contains(EventSchemas.digest(declared));
+    }
+
     /**
-     * Returns the schema of the stored events once this release has added its own: the declaration, with the names and numbers that only
+     * Returns the schema of the stored messages once this release has added its own: the declaration, with the names and numbers that only
      * earlier releases had.
      */
     public EventSchema merged() {
         var names = new LinkedHashSet<>(stored.getEventNamesList());
         names.retainAll(declared.getEventNamesList());
-        names.add(declared.getEventNames(0));
+        if (data == StoredData.EVENTS) names.add(declared.getEventNames(0));
         var types = new LinkedHashMap<String, SchemaType>();
         addReachable(declared.getTypes(0).getName(), types);
         var releases = new LinkedHashSet<>(stored.getReleasesList());
@@ -90,10 +122,11 @@ public final class SchemaComparison {
                     event.getFile(),
                     event.getName(),
                     0,
+                    "",
                     "events are stored as " + name + ", but the event message is now " + event.getName(),
                     "if it was renamed, write " + formerName(name, event.getName()),
-                    false,
-                    record -> record.getType().equals(name)));
+                    Kind.MISREAD,
+                    (type, message) -> type.equals(name)));
         }
     }
 
@@ -109,6 +142,41 @@ public final class SchemaComparison {
 
     private static String packageOf(String message) {
         return message.substring(0, Math.max(0, message.lastIndexOf('.')));
+    }
+
+    private void compareEvents(SchemaType before, SchemaType now) {
+        root = SchemaField.newBuilder().addNames("").setType(before.getName()).build();
+        compare(before, now);
+    }
+
+    /** Compares each rpc on its own, because rpcs that share a message may get different ones. Replies of a removed rpc are never read. */
+    private void compareRpcs(SchemaType before, SchemaType now) {
+        for (var rpc : before.getFieldsList()) {
+            root = rpc;
+            compared.clear();
+            var same = named(now, rpc);
+            var message = storedTypes.get(rpc.getType());
+            if (same == null) {
+                merged.computeIfPresent(
+                        now.getName(),
+                        (name, service) -> service.addFields(rpc.toBuilder().setRemoved(true)));
+                if (data == StoredData.REQUESTS && !rpc.getRemoved())
+                    changes.add(missingRpc(now.getFile(), now.getName(), rpc.getNames(0)));
+            } else if (message != null) compare(message, type(same.getType()));
+        }
+    }
+
+    /** Returns the change that a service no longer has a command. */
+    public static SchemaChange missingRpc(String file, String service, String rpc) {
+        return new SchemaChange(
+                file,
+                service,
+                0,
+                rpc,
+                "the command " + rpc + " is missing in " + service,
+                "keep its rpc until all scheduled commands of this name are sent",
+                Kind.LACKING,
+                (name, request) -> name.equals(rpc));
     }
 
     private void compare(SchemaType before, SchemaType now) {
@@ -128,9 +196,9 @@ public final class SchemaComparison {
                 report(
                         now,
                         field,
-                        name(field, now) + " is required, but earlier events may lack it",
+                        name(field, now) + " is required, but earlier " + data + " may lack it",
                         "make it optional",
-                        true,
+                        Kind.LACKING,
                         search(before, message -> !message.hasField(field.getNumber())));
     }
 
@@ -144,7 +212,7 @@ public final class SchemaComparison {
                     moved,
                     name(moved, now) + " has changed its number from " + field.getNumber() + " to " + moved.getNumber(),
                     "give it the number " + field.getNumber() + " again, or a new name if it is another field",
-                    false,
+                    Kind.RENUMBERED,
                     search(before, field));
         else if (field.getKind().isEmpty() || isEvent(before))
             report(
@@ -154,22 +222,26 @@ public final class SchemaComparison {
                             + " is missing in " + now.getName(),
                     isEvent(before)
                             ? "keep it with its method, because stored events are replayed"
-                            : "keep it, because stored events have it",
-                    true,
+                            : "keep it, because stored " + data + " have it",
+                    Kind.LACKING,
                     search(before, field));
     }
 
     private void reportOtherName(SchemaType before, SchemaField field, SchemaType now, SchemaField other) {
         var original = named(before, other);
         var what = name(other, now) + " has the number " + other.getNumber() + ", which "
-                + (field.getRemoved() ? "belonged" : "belongs") + " to " + field.getNames(0) + " in stored events";
+                + (field.getRemoved() ? "belonged" : "belongs") + " to " + field.getNames(0) + " in stored " + data;
+        var moved = named(now, field);
         var instead = original != null
                 ? "give it the number " + original.getNumber() + " again"
-                : "use a new number or, if it was only renamed, "
-                        + (field.getKind().isEmpty()
-                                ? "keep the earlier name beside it with option allow_alias = true;"
-                                : "write [(parvi.v1.former_field) = \"" + field.getNames(0) + "\"]");
-        report(now, other, what, instead, false, search(before, field));
+                : moved != null
+                        ? "give " + moved.getNames(0) + " the number " + field.getNumber() + " again"
+                        : "use a new number or, if it was only renamed, "
+                                + (field.getKind().isEmpty()
+                                        ? "keep the earlier name beside it with option allow_alias = true;"
+                                        : "write [(parvi.v1.former_field) = \"" + field.getNames(0) + "\"]");
+        var kind = original != null || moved != null ? Kind.RENUMBERED : Kind.MISREAD;
+        report(now, other, what, instead, kind, search(before, field));
     }
 
     private void compare(SchemaType before, SchemaField field, SchemaType now, SchemaField same) {
@@ -181,8 +253,8 @@ public final class SchemaComparison {
                     same,
                     name(same, now) + " was " + describe(field) + " and is now " + describe(same),
                     "keep it, and add a field with a new number",
-                    isReadable(same, field),
-                    search(before, field));
+                    isReadable(same, field) ? Kind.LACKING : Kind.MISREAD,
+                    EventSearch.hasImplicitValue(field) ? search(before, any -> true) : search(before, field));
         else if (!field.getDefaultValue().equals(same.getDefaultValue()))
             report(
                     now,
@@ -190,7 +262,16 @@ public final class SchemaComparison {
                     "the default of " + name(same, now) + " was \"" + field.getDefaultValue() + "\" and is now \""
                             + same.getDefaultValue() + "\"",
                     "restore it",
-                    false,
+                    Kind.MISREAD,
+                    search(before, message -> !message.hasField(field.getNumber())));
+        else if (EventSearch.hasImplicitValue(field)
+                && EventSearch.implicit(field, storedTypes) != EventSearch.implicit(same, declaredTypes))
+            report(
+                    now,
+                    same,
+                    "the default of " + name(same, now) + " is now another value of its enum",
+                    "make the value " + EventSearch.implicit(field, storedTypes) + " the first one again",
+                    Kind.MISREAD,
                     search(before, message -> !message.hasField(field.getNumber())));
         if (isReadable && !field.getType().isEmpty() && !same.getType().isEmpty()) {
             var inner = storedTypes.get(field.getType());
@@ -214,10 +295,10 @@ public final class SchemaComparison {
             report(
                     now,
                     field,
-                    name(field, now) + " is now in the same oneof as " + first.getNames(0)
-                            + ", but stored events may have both",
+                    name(field, now) + " is now in the same oneof as " + first.getNames(0) + ", but stored " + data
+                            + " may have both",
                     "leave it outside of the oneof",
-                    true,
+                    Kind.LACKING,
                     search(
                             before,
                             message -> message.hasField(field.getNumber()) && message.hasField(first.getNumber())));
@@ -246,7 +327,7 @@ public final class SchemaComparison {
     }
 
     private boolean isEvent(SchemaType before) {
-        return before.equals(stored.getTypes(0));
+        return data == StoredData.EVENTS && before.equals(stored.getTypes(0));
     }
 
     private static String name(SchemaField field, SchemaType type) {
@@ -259,10 +340,7 @@ public final class SchemaComparison {
     }
 
     private SchemaType type(String name) {
-        return declared.getTypesList().stream()
-                .filter(type -> type.getName().equals(name))
-                .findFirst()
-                .orElseThrow();
+        return Objects.requireNonNull(declaredTypes.get(name));
     }
 
     /** Keeps a number that the declaration does not have, and earlier names of one that it has. */
@@ -277,30 +355,28 @@ public final class SchemaComparison {
         type.addFields(field);
     }
 
-    private Predicate<EventRecord> search(SchemaType type, SchemaField field) {
+    private Predicate<ByteString> search(SchemaType type, SchemaField field) {
         var number = field.getNumber();
         return field.getKind().isEmpty()
-                ? new EventSearch(
-                        storedTypes,
-                        stored.getTypes(0).getName(),
-                        type.getName(),
-                        any -> false,
-                        value -> value == number)
+                ? new EventSearch(storedTypes, root.getType(), type.getName(), any -> false, value -> value == number)
                 : search(type, message -> message.hasField(number));
     }
 
-    private Predicate<EventRecord> search(SchemaType type, Predicate<UnknownFieldSet> wanted) {
-        return new EventSearch(storedTypes, stored.getTypes(0).getName(), type.getName(), wanted, value -> false);
+    private Predicate<ByteString> search(SchemaType type, Predicate<UnknownFieldSet> wanted) {
+        return new EventSearch(storedTypes, root.getType(), type.getName(), wanted, value -> false);
     }
 
     private void report(
-            SchemaType now,
-            SchemaField field,
-            String what,
-            String instead,
-            boolean allowsReturn,
-            Predicate<EventRecord> concerns) {
+            SchemaType now, SchemaField field, String what, String instead, Kind kind, Predicate<ByteString> concerns) {
+        var rpc = root.getNames(0);
         changes.add(new SchemaChange(
-                now.getFile(), now.getName(), field.getNumber(), what, instead, allowsReturn, concerns));
+                now.getFile(),
+                now.getName(),
+                field.getNumber(),
+                rpc,
+                what,
+                instead,
+                kind,
+                (name, message) -> (rpc.isEmpty() || rpc.equals(name)) && concerns.test(message)));
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Compares the messages of stored events with those of the current {@code .proto} files.
+ * Compares the messages of stored events, requests and replies with those of the current {@code .proto} files.
  *
  * <p>The specification of a breaking change is the category {@code WIRE} of <a href="https://buf.build/docs/breaking/rules/">buf</a>, with
  * three differences. Stored events are only read, never written back, so a type may become wider but not narrower. Names matter, because

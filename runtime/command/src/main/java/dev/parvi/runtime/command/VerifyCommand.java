@@ -4,7 +4,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.schema.ConsumerCheck;
+import dev.parvi.persistence.schema.RpcCheck;
 import dev.parvi.persistence.schema.SchemaCheck;
 import dev.parvi.persistence.schema.SchemaCheck.Problem;
 import dev.parvi.persistence.transfer.Import;
@@ -13,7 +16,9 @@ import dev.parvi.persistence.transfer.Totals;
 import dev.parvi.persistence.transfer.Verification;
 import dev.parvi.persistence.transfer.Verification.Finding;
 import dev.parvi.runtime.EntityCatalog;
+import dev.parvi.runtime.NodeSettings;
 import dev.parvi.runtime.StartFailure;
+import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.management.Json;
 import java.io.File;
 import java.io.IOException;
@@ -127,6 +132,7 @@ final class VerifyCommand extends TransferCommand {
         var check = new SchemaCheck(store, types(wanted), types(before));
         var problems = check.problems();
         problems.forEach(problem -> print(problem, progress));
+        compareCommands(store, wanted, before, progress);
         if (prefix.isEmpty())
             for (var type : check.unserved())
                 err().println("The store has entities of the type \"" + type + "\", which is not in this release.");
@@ -138,6 +144,24 @@ final class VerifyCommand extends TransferCommand {
         var rehearsal = new Rehearsal(store, fitting, before, progress, finding -> print(finding, progress));
         var totals = rehearsal.run(sample);
         return report(totals, "problem", rehearsal.outdatedSnapshots(), progress);
+    }
+
+    private void compareCommands(
+            EventStore store, List<Entity<?, ?>> wanted, List<Entity<?, ?>> before, ProgressLine progress) {
+        var removed = NodeSettings.removedConsumers(options().config());
+        var consumers = ConsumerCheck.ofCode(store, types(wanted), consumers(wanted), consumers(before), removed);
+        for (var problem : consumers.problems()) {
+            // A position without a type may be that of a Kafka topic, whose settings this command does not have.
+            if (problem.entityType().isEmpty()) err().println(problem.what() + ".");
+            else print(problem, progress);
+        }
+        new RpcCheck(store, types(wanted), types(before), consumers.all())
+                .problems()
+                .forEach(problem -> print(problem, progress));
+    }
+
+    private static List<EventConsumer<?>> consumers(List<Entity<?, ?>> entities) {
+        return NodeSettings.reading(() -> Consumers.of(entities));
     }
 
     private static List<EntityType<?, ?>> types(List<Entity<?, ?>> entities) {

@@ -355,6 +355,30 @@ class EvolutionIT {
     }
 
     @Test
+    void the_value_0_of_an_enum_keeps_its_meaning_although_it_is_not_written() throws Exception {
+        var moved = Release.build(folder, "UNKNOWN = 0;", "NONE = 0; UNKNOWN = 4;");
+        var text =
+                Release.build(Files.createDirectory(folder.resolve("text")), "Reason reason = 2", "string reason = 2");
+        try (var store = open(folder)) {
+            assertThat(check(store, first).record()).isTrue();
+            var other = record(first.type().event(), "{counted: {quantity: 1}}");
+            store.append(new Append("item/a", 0, "w", List.of(other))).join();
+            assertThat(check(store, moved).problems()).isEmpty();
+
+            var event = record(first.type().event(), "{received: {quantity: 1, reason: UNKNOWN}}");
+            store.append(new Append("item/b", 0, "w", List.of(event))).join();
+
+            assertThat(check(store, moved).problems())
+                    .containsExactly(new Problem(
+                            "item",
+                            "item.proto: NONE of shop.v1.Reason has the number 0, which belongs to UNKNOWN in stored events;"
+                                    + " give UNKNOWN the number 0 again",
+                            "item/b at revision 1"));
+            assertThat(check(store, text).problems()).hasSize(1);
+        }
+    }
+
+    @Test
     void a_node_of_the_earlier_release_may_start_again_during_a_rolling_update() throws Exception {
         var second = Release.build(
                 folder,

@@ -3,6 +3,7 @@ package dev.parvi.runtime.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.entity.Entity;
+import dev.parvi.entity.EventConsumer;
 import dev.parvi.protobuf.ProtoBuild;
 import java.io.IOException;
 import java.net.URL;
@@ -10,6 +11,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -46,6 +48,10 @@ final class Release {
         var services = Files.createDirectories(folder.resolve("classes/META-INF/services"));
         Files.writeString(
                 services.resolve(Entity.class.getName()), entity.getClass().getName());
+        var consumers = Stream.of(entity.getClass().getDeclaredClasses())
+                .filter(EventConsumer.class::isAssignableFrom)
+                .map(Class::getName);
+        Files.write(services.resolve(EventConsumer.class.getName()), consumers.toList());
         var jars = Files.createDirectory(folder.resolve("jars"));
         var exitCode = java.util.spi.ToolProvider.findFirst("jar")
                 .orElseThrow()

@@ -1,0 +1,17 @@
+package dev.parvi.protobuf.schema;
+
+import java.util.Locale;
+
+/** The kinds of messages that are stored in binary form. */
+public enum StoredData {
+    EVENTS,
+    /** In scheduled commands, and as digests in outcomes. */
+    REQUESTS,
+    /** In outcomes. */
+    REPLIES;
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
