@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.scenarios.NodeApi.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -13,77 +14,46 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
+import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens data that earlier releases wrote, and compares the answers with those that these releases gave. */
+@Order(3)
 class ReleasedDataIT {
     private static final Path RELEASED = Path.of("src", "test", "released");
     private static final ObjectMapper JSON = new ObjectMapper();
+    /** Marks an answer that is given once a stored timer has fired. */
+    private static final String AFTER_TIMER = "eventually";
 
     @TempDir
     Path folder;
 
     @ParameterizedTest
-    @MethodSource
+    @MethodSource("archives")
     void data_of_a_release_gives_the_same_answers(Path archive) throws Exception {
-        open(archive);
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @MethodSource
-    void cassandra_data_of_a_release_gives_the_same_answers(Path archive) throws Exception {
-        open(archive);
-    }
-
-    static List<Path> data_of_a_release_gives_the_same_answers() throws IOException {
-        return archives(archive -> storeOf(archive) != TestStore.CASSANDRA);
-    }
-
-    static List<Path> cassandra_data_of_a_release_gives_the_same_answers() throws IOException {
-        return archives(archive -> storeOf(archive) == TestStore.CASSANDRA);
-    }
-
-    private static List<Path> archives(Predicate<Path> isChosen) throws IOException {
-        try (var files = Files.walk(RELEASED)) {
-            return files.filter(Files::isRegularFile).filter(isChosen).sorted().toList();
-        }
-    }
-
-    private static TestStore storeOf(Path archive) {
-        return TestStore.valueOf(
-                archive.getFileName().toString().replace(".tar.gz", "").toUpperCase(Locale.ROOT));
-    }
-
-    private void open(Path archive) throws Exception {
-        var store = storeOf(archive);
-        // Continuous integration has all stores, so a missing one is a failure there.
-        assumeTrue(System.getenv("CI") != null || store.missing().isEmpty(), store.missing());
         unpack(archive);
-        switch (store) {
-            case SQLITE -> compareAnswers();
+        switch (storeOf(archive)) {
+            case SQLITE -> open(this::requireWorking);
             case POSTGRES -> {
-                try (var server = PostgresServer.startNew()) {
-                    server.restore(folder.resolve("postgres.sql"));
-                    compareAnswers(
-                            "--store=" + server.url(),
-                            "--set=parvi.persistence.postgres.password-file=" + server.passwordFile(),
-                            "--set=parvi.node.cluster=released",
-                            "--auto-migrate");
+                try (var server = restoredPostgres()) {
+                    imitateOriginalServer(server);
+                    open(server, this::requireWorking);
                 }
             }
             case CASSANDRA -> {
                 try (var servers = CassandraServers.start(1, folder.resolve("cassandra"), progress -> {})) {
                     var contact = servers.contactPoint();
-                    compareAnswers(
+                    open(
+                            this::requireWorking,
                             "--store=cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/released",
                             "--set=parvi.node.cluster=released",
                             "--auto-migrate");
@@ -92,23 +62,79 @@ class ReleasedDataIT {
         }
     }
 
+    static List<Path> archives() throws IOException {
+        try (var files = Files.walk(RELEASED)) {
+            return files.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    private static TestStore storeOf(Path archive) {
+        return TestStore.valueOf(
+                archive.getFileName().toString().replace(".tar.gz", "").toUpperCase(Locale.ROOT));
+    }
+
     private void unpack(Path archive) throws IOException, InterruptedException {
+        var missing = storeOf(archive).missing();
+        // Continuous integration has all stores, so a missing one is a failure there.
+        assumeTrue(System.getenv("CI") != null || missing.isEmpty(), missing);
         var tar = new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", folder.toString());
         assertThat(tar.inheritIO().start().waitFor()).isZero();
     }
 
-    private void compareAnswers(String... arguments) throws IOException {
-        var differences = new ArrayList<String>();
+    private PostgresServer restoredPostgres() {
+        var server = PostgresServer.startNew();
+        server.restore(folder.resolve("postgres.sql"));
+        return server;
+    }
+
+    /** Cursors hold only on the server that made them. This one gets its identifier, and passes its transaction ids. */
+    private static void imitateOriginalServer(PostgresServer server) throws SQLException {
+        server.execute("ALTER FUNCTION pg_control_system() RENAME TO real_control_system");
+        server.execute("CREATE FUNCTION pg_catalog.pg_control_system() RETURNS TABLE(system_identifier bigint)"
+                + " LANGUAGE sql AS 'SELECT system_identifier FROM parvi.feed_origin'");
+        server.execute("DO 'BEGIN WHILE EXISTS(SELECT FROM parvi.event WHERE xact >= pg_current_xact_id())"
+                + " LOOP COMMIT; END LOOP; END'");
+    }
+
+    private void open(PostgresServer server, ThrowingConsumer<TestNode> check) {
+        open(
+                check,
+                "--store=" + server.url(),
+                "--set=parvi.persistence.postgres.password-file=" + server.passwordFile(),
+                "--set=parvi.node.cluster=released",
+                "--auto-migrate");
+    }
+
+    private void open(ThrowingConsumer<TestNode> check, String... arguments) {
         try (var node = TestNode.start(folder.resolve("data"), arguments)) {
-            node.awaitReady();
-            for (var row : JSON.readTree(folder.resolve("expected.json").toFile())) {
-                var answer = ask(node, row.get("ask"));
-                if (!isKept(row, answer))
-                    differences.add(row + "\nis now " + answer.statusCode() + " "
-                            + answer.headers().map() + " " + answer.body());
-            }
+            check.accept(node.awaitReady());
         }
-        assertThat(differences).isEmpty();
+    }
+
+    /** Compares the answers last, when timers and consumers have had the time to do something wrong. */
+    private void requireWorking(TestNode node) throws IOException {
+        var api = NodeApi.of(node);
+        api.deposit("from-new", 100);
+        api.startTransfer("new", 70);
+        eventually()
+                .untilAsserted(() -> assertThat(differences(node, row -> row.has(AFTER_TIMER)))
+                        .isEmpty());
+        eventually().untilAsserted(() -> assertThat(api.status("new")).isEqualTo("STATUS_COMPLETED"));
+        api.awaitIdleConsumers();
+        assertThat(List.of(api.balance("from-new"), api.balance("to-new"))).containsExactly(30L, 70L);
+        assertThat(differences(node, row -> true)).isEmpty();
+    }
+
+    private List<String> differences(TestNode node, Predicate<JsonNode> isChosen) throws IOException {
+        var differences = new ArrayList<String>();
+        for (var row : JSON.readTree(folder.resolve("expected.json").toFile())) {
+            if (!isChosen.test(row)) continue;
+            var answer = ask(node, row.get("ask"));
+            if (!isKept(row, answer))
+                differences.add(row + "\nis now " + answer.statusCode() + " "
+                        + answer.headers().map() + " " + answer.body());
+        }
+        return differences;
     }
 
     /** Sends a request that consists of a method, a path, a body or null, and headers. */
