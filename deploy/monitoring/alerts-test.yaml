@@ -215,6 +215,24 @@ tests:
               summary: 'The consumer mails cannot handle events of 3 entities'
               description: 'The later events of these entities wait. Other entities are not affected.'
               runbook: docs/runbook.md#parviconsumerfails
+  - name: ParviConsumerStopped
+    interval: 1m
+    input_series:
+      - series: 'parvi_consumer_stopped{consumer="mails",slices="0-3",instance="a"}'
+        values: '1x10'
+      - series: 'parvi_consumer_stopped{consumer="orders",slices="0-3",instance="a"}'
+        values: '0x10'
+    alert_rule_test:
+      - alertname: ParviConsumerStopped
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              consumer: mails
+              severity: critical
+            exp_annotations:
+              summary: 'The consumer mails is stopped until an operator resets it'
+              description: 'It has lost its position in a restore or an import. It receives no events and sends no scheduled commands.'
+              runbook: docs/runbook.md#parviconsumerstopped
   - name: ParviCommandsLate
     interval: 1m
     input_series:
@@ -373,6 +391,8 @@ tests:
       - alertname: ParviConsumerBehind
         eval_time: 50m
       - alertname: ParviConsumerFails
+        eval_time: 50m
+      - alertname: ParviConsumerStopped
         eval_time: 50m
       - alertname: ParviCommandsLate
         eval_time: 50m

@@ -110,6 +110,15 @@ groups:
           summary: 'The consumer {{ $labels.consumer }} cannot handle events of {{ $value }} entities'
           description: 'The later events of these entities wait. Other entities are not affected.'
           runbook: docs/runbook.md#parviconsumerfails
+      - alert: ParviConsumerStopped
+        expr: 'max by (consumer) (parvi_consumer_stopped) > 0'
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The consumer {{ $labels.consumer }} is stopped until an operator resets it'
+          description: 'It has lost its position in a restore or an import. It receives no events and sends no scheduled commands.'
+          runbook: docs/runbook.md#parviconsumerstopped
       - alert: ParviCommandsLate
         expr: 'histogram_quantile(0.9, sum by (le, consumer) (rate(parvi_consumer_timer_lateness_seconds_bucket[5m]))) > 5'
         for: 5m

@@ -90,7 +90,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     /** Decides one command at the time of this node's clock. If the entity's code throws, the command is rejected and the state remains unchanged. */
     public Decision decide(EntityCommand command, Instant clock) {
         var now = command.notBefore().isAfter(clock) ? command.notBefore() : clock;
-        var known = command.idempotencyKey().isEmpty() ? null : outcomes.find(command.idempotencyKey());
+        var known = inMemory(command);
         if (known != null) return new Decision.Answer(recall(command, known));
         var refused = version.refuse(command, now);
         if (refused != null) return new Decision.Answer(refused);
@@ -116,8 +116,16 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                 && !command.idempotencyKey().isEmpty()
                 && (command.keyIsFresh()
                         ? outcomes.hasForgottenRetry(command.idempotencyKey()) // This first attempt is late.
-                        : outcomes.find(command.idempotencyKey()) == null
-                                && outcomes.mayHaveForgotten(command.idempotencyKey()));
+                        : inMemory(command) == null && outcomes.mayHaveForgotten(command.idempotencyKey()));
+    }
+
+    /** Returns the outcome of an earlier attempt of the command, if it is in memory. Its events may not be stored yet. */
+    public Optional<OutcomeRecord> remembered(EntityCommand command) {
+        return Optional.ofNullable(inMemory(command));
+    }
+
+    private @Nullable OutcomeRecord inMemory(EntityCommand command) {
+        return command.idempotencyKey().isEmpty() ? null : outcomes.find(command.idempotencyKey(), command.origin());
     }
 
     /** Returns the outcome of the earlier command with the same key. */
@@ -127,17 +135,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
     /** Returns the stored outcome for the key of this command, for callers that have no pipeline. */
     public static CommandOutcome recorded(EntityCommand command, OutcomeRecord known) {
-        if (!known.getMethod().equals(command.method().name())
-                || !known.getRequestDigest().equals(RequestDigest.of(command.request())))
-            return Rejection.of(
-                    Rejection.Code.KEY_REUSED,
-                    "this idempotency key belongs to an earlier " + known.getMethod() + " with another method or body");
-        try {
-            var reply = MessageBytes.parse(command.method().reply(), known.getReply());
-            return new CommandOutcome.Completed(known.getRevision(), reply, true);
-        } catch (InvalidProtocolBufferException damaged) {
-            return Rejection.causedBy(damaged, Rejection.Code.ENTITY_FAILED, "the stored outcome cannot be read");
-        }
+        return OutcomeRecords.read(command, known);
     }
 
     /** Returns the version on which the next command is decided. Its latest events may not be stored yet. */
@@ -208,7 +206,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         if (events.isEmpty()) return new Decision.Answer(new CommandOutcome.Completed(revision(), reply, false));
 
         var after = revision() + events.size();
-        var outcome = command.idempotencyKey().isEmpty() ? null : remember(command, reply, after, now);
+        var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, after, now);
         var records = new ArrayList<EventRecord>(events.size());
         for (var event : events)
             records.add(record(
@@ -227,7 +225,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         var after = revision() + 1;
         if (revision() == 0)
             return new Decision.Answer(Rejection.of(Rejection.Code.NOT_FOUND, "there is nothing to delete"));
-        var outcome = command.idempotencyKey().isEmpty() ? null : remember(command, reply, after, now);
+        var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, after, now);
         var tombstone = record(TOMBSTONE, Tombstone.getDefaultInstance(), command, now, outcome);
         end(tombstone, after);
         return new Decision.Append(List.of(tombstone), new CommandOutcome.Completed(after, reply, false));
@@ -251,18 +249,6 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                 .setTrace(command.trace());
         if (outcome != null) record.setOutcome(outcome);
         return record.build();
-    }
-
-    private static OutcomeRecord remember(EntityCommand command, Message reply, long revision, Instant now) {
-        return OutcomeRecord.newBuilder()
-                .setIdempotencyKey(command.idempotencyKey())
-                .setMethod(command.method().name())
-                .setRequestDigest(RequestDigest.of(command.request()))
-                .setReply(reply.toByteString())
-                .setRevision(revision)
-                .setTimeMillis(now.toEpochMilli())
-                .setRetried(!command.keyIsFresh() && KeySpelling.isGenerated(command.idempotencyKey()))
-                .build();
     }
 
     private static void requireType(List<String> expected, String stored, long revision) {
@@ -440,10 +426,16 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     /** Provides outcomes that are no longer in memory, as long as the journal contains their events. */
     public interface Archive {
         /**
-         * Returns the outcome of the command with this key, in either {@linkplain KeySpelling spelling}. Fails with {@link NotServing} if
+         * Returns the outcome of a client's command with this key, in either {@linkplain KeySpelling spelling}. Fails with {@link NotServing} if
          * the store is not available.
          */
         CompletableFuture<Optional<OutcomeRecord>> find(String persistenceId, String idempotencyKey);
+
+        /** Returns the outcome with this key that commands of this origin find. */
+        default CompletableFuture<Optional<OutcomeRecord>> find(
+                String persistenceId, String idempotencyKey, Origin origin) {
+            return find(persistenceId, idempotencyKey);
+        }
 
         /** Returns the revision of the last stored event, 0 if there is none. Fails if the store is not available. */
         default CompletableFuture<Long> head(String persistenceId) {

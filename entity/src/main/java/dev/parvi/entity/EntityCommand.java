@@ -15,6 +15,7 @@ import java.time.Instant;
  * @param trace the W3C traceparent, or an empty string
  * @param notBefore the time for which the command was scheduled, or {@link Instant#EPOCH}. The entity sees no earlier time, even if the
  *     clock of its node is behind
+ * @param origin the sender, which determines the earlier outcomes that the command can find
  */
 public record EntityCommand(
         EntityType<?, ?> type,
@@ -27,7 +28,8 @@ public record EntityCommand(
         Instant deadline,
         String principal,
         String trace,
-        Instant notBefore) {
+        Instant notBefore,
+        Origin origin) {
     /** Accepts the command at any revision. */
     public static final long ANY_REVISION = -1;
 
@@ -45,7 +47,35 @@ public record EntityCommand(
     @Deprecated
     public static final String MADE_KEY_PREFIX = GENERATED_KEY_PREFIX;
 
-    /** Creates a command that was not scheduled. */
+    /** Creates a command of a client. */
+    public EntityCommand(
+            EntityType<?, ?> type,
+            String id,
+            EntityType.Method method,
+            Message request,
+            String idempotencyKey,
+            boolean keyIsFresh,
+            long expectedRevision,
+            Instant deadline,
+            String principal,
+            String trace,
+            Instant notBefore) {
+        this(
+                type,
+                id,
+                method,
+                request,
+                idempotencyKey,
+                keyIsFresh,
+                expectedRevision,
+                deadline,
+                principal,
+                trace,
+                notBefore,
+                Origin.CLIENT);
+    }
+
+    /** Creates a command of a client that was not scheduled. */
     public EntityCommand(
             EntityType<?, ?> type,
             String id,
@@ -78,24 +108,34 @@ public record EntityCommand(
 
     /** Returns the command with another key. */
     public EntityCommand withKey(String key, boolean isFresh) {
-        return copy(key, isFresh, deadline, trace, notBefore);
+        return copy(key, isFresh, deadline, trace, notBefore, origin);
     }
 
     public EntityCommand withDeadline(Instant time) {
-        return copy(idempotencyKey, keyIsFresh, time, trace, notBefore);
+        return copy(idempotencyKey, keyIsFresh, time, trace, notBefore, origin);
     }
 
     public EntityCommand withTrace(String traceparent) {
-        return copy(idempotencyKey, keyIsFresh, deadline, traceparent, notBefore);
+        return copy(idempotencyKey, keyIsFresh, deadline, traceparent, notBefore, origin);
     }
 
     /** Returns the command as one that was scheduled for this time. */
     public EntityCommand withNotBefore(Instant time) {
-        return copy(idempotencyKey, keyIsFresh, deadline, trace, time);
+        return copy(idempotencyKey, keyIsFresh, deadline, trace, time, origin);
     }
 
-    private EntityCommand copy(String key, boolean isFresh, Instant until, String traceparent, Instant from) {
+    public EntityCommand withOrigin(Origin sender) {
+        return copy(idempotencyKey, keyIsFresh, deadline, trace, notBefore, sender);
+    }
+
+    /** Returns the id with the type, such as {@code account/alice}, under which the entity is stored. */
+    public String entity() {
+        return type.name() + "/" + id;
+    }
+
+    private EntityCommand copy(
+            String key, boolean isFresh, Instant until, String traceparent, Instant from, Origin sender) {
         return new EntityCommand(
-                type, id, method, request, key, isFresh, expectedRevision, until, principal, traceparent, from);
+                type, id, method, request, key, isFresh, expectedRevision, until, principal, traceparent, from, sender);
     }
 }

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The context of an event for its consumer. It is also the client for commands to other entities: {@code WalletClient.of(context)}. These
- * commands take effect exactly once, even if the event is delivered again, because their idempotency keys are derived from the consumer, the
- * event and the target. A command that finds its entity unavailable is retried.
+ * commands have one outcome, even if the event is delivered again: their idempotency keys are derived from the consumer, the event and the
+ * receiver, which stores the first outcome of each. A command that finds its entity unavailable is retried.
  *
  * <p>An event is handled when the consumer's method has returned, all commands have been answered, and all stages passed to {@link #await}
  * have completed. If one of them fails, the event is delivered again later. A {@link Rejection} is an answer: handle it in the future of the

@@ -32,11 +32,12 @@ final class OutcomeWindow {
 
     /** Returns the outcome for this key in either {@linkplain KeySpelling spelling}, preferring the same spelling. */
     @Nullable
-    OutcomeRecord find(String key) {
+    OutcomeRecord find(String key, Origin origin) {
         if (kept == null) return null;
         var hash = KeyFilter.hash(KeySpelling.unquoted(key));
         OutcomeRecord other = null;
         for (var outcome : kept.find(candidate -> candidate == hash)) {
+            if (!origin.finds(outcome)) continue;
             if (outcome.getIdempotencyKey().equals(key)) return outcome;
             if (KeySpelling.isSame(outcome.getIdempotencyKey(), key)) other = outcome;
         }

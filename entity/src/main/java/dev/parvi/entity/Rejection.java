@@ -3,7 +3,10 @@ package dev.parvi.entity;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A valid command that was rejected. Nothing was stored; a retry gets the same rejection until the state changes. */
+/**
+ * A valid command that was rejected, and has no events. A client's retry gets the same rejection until the state changes. A command of a consumer
+ * gets it every time.
+ */
 public final class Rejection extends RuntimeException implements CommandOutcome {
     private final Code code;
     private final String field;

@@ -57,7 +57,6 @@ public final class ExternalMessages {
      * @throws IllegalArgumentException with the reason for the sender
      */
     public String requireId(String id) {
-        if (id.isEmpty()) throw new IllegalArgumentException("id: is empty");
         try {
             return RequestPath.requireId(id, limits);
         } catch (Refusal refusal) {

@@ -1,6 +1,7 @@
 package dev.parvi.http;
 
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.delivery.EntityIds;
 import dev.parvi.protobuf.ReservedPaths;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -72,20 +73,11 @@ final class RequestPath {
         return target.regionMatches(true, at, "%2e", 0, 3) ? at + 3 : at;
     }
 
-    /**
-     * Returns the id if it is valid. Slashes and backslashes are refused even when escaped: a proxy that decodes them sends the request to
-     * another entity.
-     */
+    /** Returns the id if it is valid. */
     static String requireId(String id, HttpSettings.Limits limits) {
-        var bytes = 0;
-        for (var i = 0; i < id.length(); i++) {
-            var c = id.charAt(i);
-            if (Character.isISOControl(c)) throw badId("has a control character");
-            if (c == '/' || c == '\\') throw badId("has a slash or a backslash, which proxies may decode");
-            if (c == '\uFFFD') throw badId("is not valid UTF-8");
-            bytes += c < 0x80 ? 1 : c < 0x800 || Character.isSurrogate(c) ? 2 : 3;
-        }
-        if (bytes > limits.idBytesMax())
+        var fault = EntityIds.faultOf(id);
+        if (!fault.isEmpty()) throw badId(fault);
+        if (EntityIds.bytesOf(id) > limits.idBytesMax())
             throw Refusal.ofField(ProblemKind.URI_TOO_LONG, "id", "is longer than " + limits.idBytesMax() + " bytes");
         return id;
     }

@@ -6,7 +6,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
-import java.util.Set;
+import dev.parvi.entity.outcomes.RetryPolicy;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * nothing.
  */
 final class RetryingAsk {
-    private static final Set<Rejection.Code> FINAL = Set.of(Rejection.Code.KEY_REUSED, Rejection.Code.DELETED);
-
     private final EntityClient client;
     private final EntityCommand command;
     private final InFlight inFlight;
@@ -158,7 +156,7 @@ final class RetryingAsk {
     private boolean settleRejected(Rejection rejection) {
         boolean mayStillRun;
         synchronized (this) {
-            mayStillRun = unknown && !command.method().isQuery() && !FINAL.contains(rejection.code());
+            mayStillRun = unknown && RetryPolicy.mayBeOvertaken(command, rejection);
         }
         return settle(
                 mayStillRun

@@ -2,6 +2,7 @@ package dev.parvi.persistence;
 
 import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
+import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.lists.ListEntry;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface EventStore extends AutoCloseable {
     /** The start of the ids under which consumers keep their positions. Entity types cannot have such a name. */
-    String CONSUMERS = ".consumer/";
+    String CONSUMERS = PositionLog.PREFIX;
 
     /** The id under which the {@linkplain dev.parvi.persistence.schema.SchemaCheck schemas} of all stored events are kept. */
     String SCHEMAS = ".schema";
@@ -355,8 +356,16 @@ public interface EventStore extends AutoCloseable {
 
     /** A feed or a listing cannot continue from this cursor, because it is not from this store or the data after it no longer exists. */
     final class LostCursor extends IllegalArgumentException {
+        private final String reason;
+
         public LostCursor(String cursor, String why) {
             super("cannot continue from the cursor \"" + cursor + "\": " + why + "; start again with an empty one");
+            this.reason = why;
+        }
+
+        /** Returns why the store cannot continue, without the cursor. */
+        public String reason() {
+            return reason;
         }
     }
 

@@ -5,6 +5,7 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Origin;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.Collection;
@@ -77,6 +78,11 @@ public final class EventStoreExtension implements Extension {
 
             @Override
             public CompletableFuture<Optional<OutcomeRecord>> find(String persistenceId, String key) {
+                return find(persistenceId, key, Origin.CLIENT);
+            }
+
+            @Override
+            public CompletableFuture<Optional<OutcomeRecord>> find(String persistenceId, String key, Origin origin) {
                 var found = KeySpelling.unquoted(key).startsWith(EntityCommand.GENERATED_KEY_PREFIX)
                         ? generated.find(persistenceId, key)
                         : findHead.apply(persistenceId)
@@ -84,7 +90,9 @@ public final class EventStoreExtension implements Extension {
                                         .thenApply(events -> outcomes(events, head, key)));
                 var answer = new CompletableFuture<Optional<OutcomeRecord>>();
                 var unused = found.whenComplete((outcomes, failure) -> {
-                    if (failure == null) answer.complete(preferred(outcomes, key));
+                    if (failure == null)
+                        answer.complete(preferred(
+                                outcomes.stream().filter(origin::finds).toList(), key));
                     else answer.completeExceptionally(toNotServing(ScalaFutures.unwrap(failure)));
                 });
                 return answer;

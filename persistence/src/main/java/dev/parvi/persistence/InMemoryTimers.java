@@ -1,8 +1,8 @@
 package dev.parvi.persistence;
 
-import dev.parvi.persistence.TimerStore.Change;
-import dev.parvi.persistence.TimerStore.Postponement;
-import dev.parvi.persistence.TimerStore.Timer;
+import dev.parvi.entity.delivery.Schedule.Change;
+import dev.parvi.entity.delivery.Schedule.Postponement;
+import dev.parvi.entity.delivery.Schedule.Timer;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

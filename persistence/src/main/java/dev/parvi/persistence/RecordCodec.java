@@ -56,7 +56,7 @@ final class RecordCodec {
     }
 
     /** Generated keys are not indexed, because only the HTTP server that generated them retries, and it searches the latest events. */
-    private static String keyOf(EventRecord event) {
+    static String keyOf(EventRecord event) {
         var sent = event.getOutcome().getIdempotencyKey();
         return sent.startsWith(EntityCommand.GENERATED_KEY_PREFIX) ? "" : sent;
     }

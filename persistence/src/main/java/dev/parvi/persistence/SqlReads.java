@@ -2,6 +2,7 @@ package dev.parvi.persistence;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.parvi.entity.delivery.Schedule.Timer;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.lists.ListRange;
 import dev.parvi.persistence.EventStore.EntityExtent;
@@ -10,7 +11,6 @@ import dev.parvi.persistence.EventStore.Snapshot;
 import dev.parvi.persistence.EventStore.SnapshotRange;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.ListStore.ListPage;
-import dev.parvi.persistence.TimerStore.Timer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

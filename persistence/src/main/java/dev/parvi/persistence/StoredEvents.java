@@ -24,7 +24,12 @@ public final class StoredEvents {
                 .setType(payload.getDescriptorForType().getFullName())
                 .setPayload(payload.toByteString())
                 .setTimeMillis(time.toEpochMilli());
-        return new Record(JournalRecord.newBuilder().setEvent(event).build().toByteString(), "");
+        return toRecord(event.build());
+    }
+
+    /** Returns the record of an event, with the key of its outcome. */
+    public static Record toRecord(EventRecord event) {
+        return new Record(JournalRecord.newBuilder().setEvent(event).build().toByteString(), RecordCodec.keyOf(event));
     }
 
     /**

@@ -5,11 +5,11 @@ import static dev.parvi.persistence.StoreClient.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.entity.delivery.Schedule.Change;
+import dev.parvi.entity.delivery.Schedule.Postponement;
+import dev.parvi.entity.delivery.Schedule.Timer;
 import dev.parvi.persistence.EventStore.Appended;
 import dev.parvi.persistence.EventStore.Fenced;
-import dev.parvi.persistence.TimerStore.Change;
-import dev.parvi.persistence.TimerStore.Postponement;
-import dev.parvi.persistence.TimerStore.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

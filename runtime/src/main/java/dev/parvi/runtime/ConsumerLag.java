@@ -37,11 +37,12 @@ final class ConsumerLag {
             return;
         }
         for (var consumer : consumers.view().getConsumersList())
-            ConsumerMetrics.showLag(
-                    consumer.getName(),
-                    consumer.hasWaitingSince()
-                            ? System.currentTimeMillis() - Timestamps.toMillis(consumer.getWaitingSince())
-                            : 0);
+            if (!consumer.getName().startsWith("."))
+                ConsumerMetrics.showLag(
+                        consumer.getName(),
+                        consumer.hasWaitingSince()
+                                ? System.currentTimeMillis() - Timestamps.toMillis(consumer.getWaitingSince())
+                                : 0);
     }
 
     private boolean isOldest() {

@@ -1,5 +1,6 @@
 package dev.parvi.runtime;
 
+import dev.parvi.entity.delivery.Positions.Resolution;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.management.Answer;
 import dev.parvi.runtime.management.ManagementServer;
@@ -16,8 +17,9 @@ final class ConsumerRoutes {
     void addTo(ManagementServer server) {
         server.onSlow("GET", "/consumers", request -> ExplainRoutes.json(consumers.view()))
                 .onSlow("GET", "/consumers/**", this::view)
-                .onSlow("POST", "/consumers/retry/**", request -> retry(request, 0))
-                .onSlow("POST", "/consumers/skip/**", this::skip)
+                .onSlow("POST", "/consumers/retry/**", request -> resolve(request, 0, Resolution.RETRY))
+                .onSlow("POST", "/consumers/skip/**", request -> resolveRevision(request, Resolution.SKIP))
+                .onSlow("POST", "/consumers/force/**", request -> resolveRevision(request, Resolution.FORCE))
                 .onSlow("POST", "/consumers/reset/*", this::reset);
     }
 
@@ -25,20 +27,20 @@ final class ConsumerRoutes {
         return consumers.view(request.rest()).map(ExplainRoutes::json).orElseGet(() -> unknown(request.rest()));
     }
 
-    /** Needs the revision, so that a repeated request does not skip the next event too. */
-    private Answer skip(Request request) {
+    /** Needs the revision, so that a repeated request does not affect the next event too. */
+    private Answer resolveRevision(Request request, Resolution resolution) {
         var revision = request.query().getOrDefault("revision", "");
         if (!revision.matches("[1-9][0-9]{0,17}"))
             return Answer.problem(
                     400, "invalid-revision", "Add ?revision= with the revision that GET /consumers shows.");
-        return retry(request, Long.parseLong(revision));
+        return resolve(request, Long.parseLong(revision), resolution);
     }
 
-    private Answer retry(Request request, long skipped) {
+    private Answer resolve(Request request, long revision, Resolution resolution) {
         var consumer = request.entityType();
         var entity = request.entityId();
         if (!consumers.names().contains(consumer)) return unknown(consumer);
-        return consumers.retry(consumer, entity, skipped)
+        return consumers.resolve(consumer, entity, revision, resolution)
                 ? Answer.json(200, json -> json.writeStringField("entity", entity))
                 : Answer.problem(
                         404,
@@ -58,7 +60,8 @@ final class ConsumerRoutes {
     }
 
     private Answer unknown(String consumer) {
-        var names = consumers.names();
+        var names =
+                consumers.names().stream().filter(name -> !name.startsWith(".")).toList();
         return Answer.problem(
                 404,
                 "unknown-consumer",

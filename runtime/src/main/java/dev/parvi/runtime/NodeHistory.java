@@ -6,6 +6,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.lists.ListPlan;
 import dev.parvi.http.streams.EntityHistory;
+import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.EntityExtent;
 import dev.parvi.persistence.EventStore.LostCursor;
@@ -47,7 +48,9 @@ final class NodeHistory implements EntityHistory {
 
     @Override
     public CompletableFuture<List<PastEvent>> read(EntityType<?, ?> type, String id, long beyond, int max) {
-        return served(HistoryPage.read(store, prefix(type) + id, beyond + 1, max)
+        return served(tombstoneOf(type, id)
+                .thenCompose(
+                        tombstone -> HistoryPage.read(store, prefix(type) + id, Math.max(beyond + 1, tombstone), max))
                 .thenApply(events ->
                         events.stream().map(event -> past(type, event)).toList()));
     }
@@ -72,7 +75,30 @@ final class NodeHistory implements EntityHistory {
 
     @Override
     public CompletableFuture<Optional<PastCommand>> outcome(EntityType<?, ?> type, String id, String key) {
-        return served(outcomes.find(prefix(type) + id, key).thenApply(found -> found.map(known -> past(type, known))));
+        return served(outcomes.find(prefix(type) + id, key)
+                .thenCombine(
+                        tombstoneOf(type, id),
+                        (found, tombstone) -> found.filter(known -> known.getRevision() >= tombstone)
+                                .map(known -> past(type, known))));
+    }
+
+    /** Returns the revision of the entity's tombstone, or 0. The events before it may still wait for consumers, but clients must not see them. */
+    private CompletableFuture<Long> tombstoneOf(EntityType<?, ?> type, String id) {
+        if (type.deletion().isEmpty()) return CompletableFuture.completedFuture(0L);
+        var entity = prefix(type) + id;
+        return store.head(entity)
+                .thenCompose(head -> isTombstone(entity, head).thenApply(isDeleted -> isDeleted ? head : 0));
+    }
+
+    /** A damaged event is reported where it is read for its content. */
+    private CompletableFuture<Boolean> isTombstone(String entity, long revision) {
+        if (revision == 0) return CompletableFuture.completedFuture(false);
+        var last = new ArrayList<StoredEvent>(1);
+        return store.replay(entity, revision, revision, 1, last::add)
+                .thenApply(done -> last.stream().map(StoredEvents::record).anyMatch(CommandPipeline::isTombstone))
+                .exceptionallyCompose(failure -> failure.getCause() instanceof DamagedRecord
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     @Override
@@ -109,7 +135,7 @@ final class NodeHistory implements EntityHistory {
     /** Skips pages without existing entities. Their number is limited, because the client may have disconnected. */
     private CompletableFuture<Listed> list(EntityType<?, ?> type, String prefix, String cursor, int max, int emptyMax) {
         return store.entities(prefix, cursor, max)
-                .thenCompose(page -> present(page.entities()).thenCompose(there -> {
+                .thenCompose(page -> present(type, page.entities()).thenCompose(there -> {
                     if (there.isEmpty() && !page.next().isEmpty() && emptyMax > 0)
                         return list(type, prefix, page.next(), max, emptyMax - 1);
                     return CompletableFuture.completedFuture(listed(type, there, page.next()));
@@ -118,10 +144,10 @@ final class NodeHistory implements EntityHistory {
 
     /**
      * Returns the entities that still exist. An entity without events exists if it has a snapshot, because it was taken over in this form.
-     * An entity whose only event is a tombstone does not exist. Therefore, if one event is left after a removal, this event is read.
+     * An entity whose last event is a tombstone does not exist. This event is read if the type is deletable, or if it is the only one left.
      */
-    private CompletableFuture<List<EntityExtent>> present(List<EntityExtent> extents) {
-        var isThere = extents.stream().map(this::isPresent).toList();
+    private CompletableFuture<List<EntityExtent>> present(EntityType<?, ?> type, List<EntityExtent> extents) {
+        var isThere = extents.stream().map(extent -> isPresent(type, extent)).toList();
         return CompletableFuture.allOf(isThere.toArray(CompletableFuture[]::new))
                 .thenApply(done -> IntStream.range(0, extents.size())
                         .filter(n -> isThere.get(n).join())
@@ -129,14 +155,12 @@ final class NodeHistory implements EntityHistory {
                         .toList());
     }
 
-    private CompletableFuture<Boolean> isPresent(EntityExtent extent) {
+    private CompletableFuture<Boolean> isPresent(EntityType<?, ?> type, EntityExtent extent) {
         if (extent.deleted() == extent.head())
             return store.load(extent.entity(), SnapshotRange.ALL).thenApply(Optional::isPresent);
-        if (extent.deleted() == 0 || extent.deleted() + 1 < extent.head())
+        if (type.deletion().isEmpty() && (extent.deleted() == 0 || extent.deleted() + 1 < extent.head()))
             return CompletableFuture.completedFuture(true);
-        var last = new ArrayList<StoredEvent>(1);
-        return store.replay(extent.entity(), extent.head(), extent.head(), 1, last::add)
-                .thenApply(done -> last.stream().map(StoredEvents::record).noneMatch(CommandPipeline::isTombstone));
+        return isTombstone(extent.entity(), extent.head()).thenApply(isDeleted -> !isDeleted);
     }
 
     private static PastCommand past(EntityType<?, ?> type, OutcomeRecord known) {

@@ -11,6 +11,7 @@ import dev.parvi.metrics.MetricsPage;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.UnusableStore;
+import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.persistence.schema.StoredIndexes;
 import dev.parvi.protobuf.NodeName;
 import dev.parvi.runtime.console.Console;
@@ -99,7 +100,7 @@ final class NodeStarter {
             var consumers = NodeSettings.reading(() -> connections.with(Consumers.of(entities)));
             var shown = types(entities);
             var roles = new ArrayList<>(IndexBuilder.roles(entities));
-            if (settings.runsConsumers()) consumers.forEach(consumer -> roles.add(Consumers.role(consumer)));
+            if (settings.runsConsumers()) roles.addAll(Consumers.roles(consumers, shown));
             var forSystem = settings.forActorSystem(config, http.limits().frameBytes());
             var setup = BootstrapSetup.create(NodeSettings.withRoles(forSystem, roles));
             system = Optional.of(ActorSystem.create(SYSTEM, setup.and(new NodeSetup(settings))));
@@ -112,7 +113,8 @@ final class NodeStarter {
             served.add(new Probe());
             var journal = EventStoreExtension.of(system.get());
             journal.checkSnapshots(served);
-            var sharded = ShardedEntities.start(system.get(), served, all.sharding(), journal.outcomes());
+            var sharded = ShardedEntities.start(
+                    system.get(), served, all.sharding(), journal.outcomes(), new StoreAdapter(store));
             var httpServer = HttpApiServer.start(
                             system.get(), shown, sharded, new NodeHistory(journal, sharded), http, signIn)
                     .join();
@@ -128,11 +130,13 @@ final class NodeStarter {
                     unserved);
             var starter = new NodeStarter(components);
             starter.termination.thenRun(signIn::close);
-            var positions = new ConsumerAdmin(consumers, store);
+            var withPurgers = Consumers.withPurgers(consumers, shown, store);
+            var positions = new ConsumerAdmin(withPurgers, store);
             var liveness = Liveness.watch(system.get().dispatcher()::execute, store, settings.starvedAfter());
             starter.serveManagement(entities, positions, liveness, all.console());
             var membership = starter.register(directory);
-            starter.startWhenUp(directory, shown, consumers, connections);
+            starter.startWhenUp(
+                    directory, shown, withPurgers, connections, http.limits().idBytesMax());
             starter.startPeriodicTasks(directory, positions);
             starter.prepareShutdown(membership, liveness, traces);
             starter.joinCluster();
@@ -211,7 +215,8 @@ final class NodeStarter {
             MemberDirectory directory,
             List<EntityType<?, ?>> types,
             List<EventConsumer<?>> consumers,
-            Connections connections) {
+            Connections connections,
+            int idBytesMax) {
         cluster.registerOnMemberUp(() -> {
             up.complete(null);
             var ports = TcpFailureDetector.start(system, settings.outboundHost());
@@ -221,7 +226,7 @@ final class NodeStarter {
             connections.start(entities, StoreOwnership.name(settings, directory));
             Supplier<CompletableFuture<Void>> consuming = consumers.isEmpty()
                     ? () -> CompletableFuture.completedFuture(null)
-                    : Consumers.start(cluster, consumers, store, entities, types)::stop;
+                    : Consumers.start(cluster, consumers, store, entities, types, idBytesMax)::stop;
             shutdown.stopFirst(() -> connections.stop(consuming.get()));
             // They must also stop after a crash of the actor system.
             termination.thenRun(() -> connections.stop(consuming.get()));

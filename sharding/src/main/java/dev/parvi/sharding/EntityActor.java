@@ -6,15 +6,26 @@ import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.CommandPipeline.Decision;
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.Entity;
+import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.delivery.Purger;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.outcomes.Owner;
+import dev.parvi.entity.outcomes.Sequencer;
 import dev.parvi.metrics.EntityMetrics.End;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.SnapshotRecord;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.sharding.ShardRegion;
@@ -38,31 +49,33 @@ import scala.PartialFunction;
 import scala.runtime.BoxedUnit;
 
 /**
- * Owns one entity: recovers its state, decides its commands, stores their events and sends the replies in order. A failed write stops the
+ * Owns one entity: recovers its state, and stores the events and sends the replies that its {@link Sequencer} decides. A failed write stops the
  * actor, because its state in memory is ahead of the store. The next command starts a new actor, which recovers the state. After a
- * tombstone is stored or recovered, the actor deletes all events before it and all snapshots.
+ * tombstone is stored or recovered, the actor deletes all snapshots, and the earlier events if no consumer can need them.
  */
-final class EntityActor<S extends Message, E extends Message> extends AbstractPersistentActor {
+final class EntityActor<S extends Message, E extends Message> extends AbstractPersistentActor
+        implements Owner<PendingCommand> {
     private static final Logger log = LoggerFactory.getLogger(EntityActor.class);
 
     static final String DISPATCHER = "pekko.actor.entity-dispatcher";
     private static final String OUR_TYPES = "parvi-";
-    private static final long UNKNOWN = -1;
 
     private final NodeEntities node;
     private final String type;
     private final String id;
     private final String persistenceId;
     private final CommandPipeline<S, E> pipeline;
-    private final AnswerQueue answers = new AnswerQueue();
+    private final Sequencer<PendingCommand> sequencer;
     private final Confirmations confirmations = new Confirmations();
-    private final LookUps lookUps = new LookUps();
     private final Watchers watchers = new Watchers();
     private final HistoryPurge removal = new HistoryPurge();
     private final IndexedEvents indexed;
     private final Procedure<Object> onEventStored = event -> onEventStored();
     private final RecoveryProgress recovered;
     private final LiveEntity live;
+    /** The snapshots that wait until their events are stored. */
+    private @Nullable ArrayDeque<SnapshotRecord> snapshots;
+
     private @Nullable String quarantined;
     private End end = End.FAILED;
     private boolean isStopping;
@@ -75,6 +88,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         this.id = URLDecoder.decode(getSelf().path().name(), StandardCharsets.UTF_8);
         this.persistenceId = persistenceId(type, id);
         this.pipeline = CommandPipeline.of(entity, id, node.settings().limits());
+        this.sequencer = new Sequencer<>(this, pipeline);
         this.indexed = new IndexedEvents(entity.type());
         this.recovered = new RecoveryProgress(pipeline);
         this.quarantined = node.quarantine().reason(persistenceId);
@@ -112,9 +126,9 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     public void postStop() {
         node.onStopped(type, end, live);
         var lost = new OutcomeUnknown("the entity stopped before the command was stored");
-        answers.abandon(pending -> send(pending, lost));
+        sequencer.abandon(pending -> send(pending, lost));
         removal.abandon(this::sendNotPurged);
-        refuseLookUps();
+        refuseUndecided();
         confirmations.abandon(pending -> send(pending, DeadLetterResponder.MOVES));
         watchers.abandon(this::sendHead);
     }
@@ -162,6 +176,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         if (unreadable != null) quarantine(recovered.reason(), unreadable);
         var nanos = live.onRead(quarantined != null);
         publish(pipeline.revision());
+        sequencer.onStored(pipeline.revision());
         if (quarantined != null) {
             node.quarantine().scheduleEnd(persistenceId, getContext());
             return;
@@ -200,8 +215,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         if (message instanceof TimedCommand delivered) onDelivered(delivered);
         else if (message instanceof UnreadableCommand command) onUnreadable(command);
         else if (message instanceof HeadWatch watch) onWatch(watch);
-        else if (message instanceof LookUps.Found found) onFound(found);
-        else if (message instanceof Head head) onHead(head);
+        else if (message instanceof Callback callback) onCallback(callback);
         else if (message instanceof EntityStop) onStop();
         else if (message instanceof SaveSnapshotSuccess) onSnapshotEnded();
         else if (message instanceof SaveSnapshotFailure failure) onSnapshotFailure(failure);
@@ -225,134 +239,138 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
             send(pending, Quarantine.REJECTION);
         } else if (isStopping) {
             send(pending, DeadLetterResponder.MOVES);
-        } else if (lookUps.has(command.idempotencyKey()) || pipeline.mayHaveForgotten(command)) {
-            lookUp(pending);
         } else {
-            decide(pending);
+            sequencer.submit(pending);
         }
     }
 
-    private void decide(PendingCommand pending) {
+    @Override
+    public String entity() {
+        return persistenceId;
+    }
+
+    @Override
+    public Logs logs() {
+        return node.store();
+    }
+
+    @Override
+    public CommandPipeline.Archive archive() {
+        return node.archive();
+    }
+
+    @Override
+    public Instant now() {
+        return Instant.now();
+    }
+
+    @Override
+    public EntityCommand command(PendingCommand pending) {
+        return pending.command();
+    }
+
+    @Override
+    public void onLookedUp(PendingCommand pending) {
+        pending.times().onLookedUp(System.nanoTime());
+    }
+
+    @Override
+    public Decision decide(PendingCommand pending) {
         try (var logged = LogContext.of(
                 persistenceId, pipeline.revision(), pending.command().trace())) {
-            decideLogged(pending);
+            pending.times().onDeciding(System.nanoTime());
+            var decision = run(pending);
+            pending.times().onDecided(System.nanoTime());
+            if (decision instanceof Decision.Answer answer) pending.report(answer.outcome(), log);
+            return decision;
         }
-    }
-
-    private void decideLogged(PendingCommand pending) {
-        var before = pipeline.version();
-        pending.times().onDeciding(System.nanoTime());
-        var decision = run(pending);
-        pending.times().onDecided(System.nanoTime());
-        decision.<@Nullable Void>fold(
-                answer -> {
-                    pending.report(answer.outcome(), log);
-                    answer(pending, answer.outcome());
-                    return null;
-                },
-                append -> {
-                    store(pending, append, before);
-                    return null;
-                });
     }
 
     private Decision run(PendingCommand pending) {
         node.running().onBegun(pending);
         try {
-            return pipeline.decide(pending.command(), Instant.now());
+            return pipeline.decide(pending.command(), now());
         } finally {
             node.running().onEnded(pending);
         }
     }
 
-    private void answer(PendingCommand pending, CommandOutcome outcome) {
-        pending.decided(outcome, 0, null);
-        if (answers.isEmpty()) deliverOnceConfirmed(pending);
-        else answers.add(pending);
+    @Override
+    public Runnable prepare(List<EventRecord> events, Version<?, ?> before) {
+        var every = node.settings().snapshotEvery();
+        if (before.revision() / every != pipeline.revision() / every && !pipeline.isDeleted()) {
+            if (snapshots == null) snapshots = new ArrayDeque<>(1);
+            snapshots.addLast(pipeline.snapshot());
+        }
+        var stored = indexed.of(events, before, pipeline.version());
+        return () -> persistAllAsync(stored, onEventStored);
+    }
+
+    @Override
+    public void answer(PendingCommand pending, CommandOutcome outcome, int events) {
+        deliverOnceConfirmed(pending.decided(outcome, events));
+    }
+
+    @Override
+    public void refuse(PendingCommand pending, CommandOutcome reason) {
+        send(pending, reason);
+    }
+
+    @Override
+    public <T> void when(CompletableFuture<T> work, BiConsumer<@Nullable T, @Nullable Throwable> then) {
+        var self = getSelf();
+        var unused = work.whenComplete((result, failure) -> {
+            var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            self.tell(new Callback(sequencer, () -> then.accept(result, cause)), ActorRef.noSender());
+        });
+    }
+
+    private void onCallback(Callback callback) {
+        if (callback.by() != sequencer) return;
+        callback.step().run();
+        stopIfSettled();
     }
 
     /** Another node may own the entity by now. The store refuses events then, but replies without events need a comparison with it. */
     private void deliverOnceConfirmed(PendingCommand pending) {
         if (pending.events() > 0
+                || pending.command().origin().hasFinalOutcomes()
                 || pending.command().method().isQuery()
                 || !node.doubt().exists()) {
             deliver(pending);
             return;
         }
         confirmations.add(pending);
-        var self = getSelf();
-        node.archive().head(persistenceId).whenComplete((revision, failure) -> {
-            var head = new Head(pending, failure == null ? revision : UNKNOWN);
-            self.tell(head, ActorRef.noSender());
-        });
+        when(node.archive().head(persistenceId), (revision, failure) -> onHead(pending, revision));
     }
 
-    private void onHead(Head head) {
-        if (!confirmations.onRead(head.pending(), head.revision())) return;
-        if (head.revision() == UNKNOWN) {
-            confirmations.remove(head.pending());
-            send(head.pending(), new NotServing("the store could not be read"));
-        } else {
+    /** @param revision that of the last stored event when the command was about to be answered, or null if it could not be read */
+    private void onHead(PendingCommand pending, @Nullable Long revision) {
+        if (revision == null) {
+            confirmations.remove(pending);
+            send(pending, new NotServing("the store could not be read"));
+        } else if (confirmations.onRead(pending, revision)) {
             confirm();
         }
     }
 
     private void confirm() {
         confirmations.onStored(live.storedRevision(), this::deliver);
-        if (!answers.isEmpty() || !confirmations.isOutdated()) return;
+        if (!sequencer.isSettled() || !confirmations.isOutdated()) return;
         log.warn("{} stops at revision {}, because another node has changed it", persistenceId, live.storedRevision());
         live.onLeaving();
         getContext().stop(getSelf());
     }
 
-    private void store(PendingCommand pending, Decision.Append append, Version<S, E> before) {
-        var every = node.settings().snapshotEvery();
-        var isDue = before.revision() / every != pipeline.revision() / every && !pipeline.isDeleted();
-        var snapshot = isDue ? pipeline.snapshot() : null;
-        answers.add(pending.decided(append.outcome(), append.events().size(), snapshot));
-        persistAllAsync(indexed.of(append.events(), before, pipeline.version()), onEventStored);
-    }
-
-    /**
-     * Looks the idempotency key up in the store. The look-up starts after all earlier decisions are stored, because it reads only stored
-     * events.
-     */
-    private void lookUp(PendingCommand pending) {
-        var key = pending.command().idempotencyKey();
-        if (lookUps.isFull()) {
-            send(pending, new NotServing("too many retries are being looked up"));
-            return;
-        }
-        var isFirst = !lookUps.has(key);
-        lookUps.add(pending);
-        if (!isFirst) return;
-        if (answers.isEmpty()) find(key);
-        else lookUps.putOff(key, answers.lastAdded());
-    }
-
-    private void find(String key) {
-        var self = getSelf();
-        node.archive().find(persistenceId, key).whenComplete((outcome, failure) -> {
-            var known = failure == null ? outcome.orElse(null) : null;
-            self.tell(new LookUps.Found(lookUps, key, known, failure != null), ActorRef.noSender());
-        });
-    }
-
-    private void onFound(LookUps.Found found) {
-        if (found.by() != lookUps) return;
-        for (var waiting : lookUps.take(found.key())) {
-            if (found.isFailed()) send(waiting, new NotServing("the key could not be looked up"));
-            else if (found.outcome() == null || pipeline.isDeleted()) decide(waiting);
-            else answer(waiting, pipeline.recall(waiting.command(), found.outcome()));
-        }
-    }
-
     private void onEventStored() {
         publish(live.storedRevision() + 1);
         if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) remove();
-        answers.onEventStored(this::onAnswerable);
+        sequencer.onStored(live.storedRevision());
+        if (snapshots != null && !snapshots.isEmpty() && snapshots.getFirst().getRevision() <= live.storedRevision())
+            save(snapshots.removeFirst());
         confirm();
         watchers.onStored(live.storedRevision(), this::sendHead);
+        stopIfSettled();
     }
 
     private void publish(long stored) {
@@ -372,21 +390,13 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         send(getSender(), command.method(), Rejection.of(Rejection.Code.UNIMPLEMENTED, command.reason()));
     }
 
-    private void onAnswerable(PendingCommand stored) {
-        deliverOnceConfirmed(stored);
-        var snapshot = stored.snapshot();
-        if (snapshot != null) save(snapshot);
-        lookUps.onAnswered(answers.lastRemoved(), this::find);
-        if (isStopping && answers.isEmpty()) getContext().stop(getSelf());
-    }
-
     private void save(SnapshotRecord snapshot) {
         removal.onSnapshotBegun();
         snapshotRevision = snapshot.getRevision();
         saveSnapshot(snapshot);
     }
 
-    /** Sends the outcome of a command. The reply to a deletion is sent after all events and snapshots of the entity are deleted. */
+    /** Sends the outcome of a command. The reply to a deletion is sent when this actor has deleted what it may. */
     private void deliver(PendingCommand pending) {
         var now = System.nanoTime();
         if (!pending.confirmsDeletion() || removal.isDone()) send(pending, pending.outcome());
@@ -409,7 +419,12 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     // Deletion of the history before a tombstone
 
     private void remove() {
-        if (removal.begins()) deleteMessages(live.storedRevision() - 1);
+        if (!removal.begins()) return;
+        when(Purger.isUnused(node.store(), type, persistenceId), (isUnused, failure) -> {
+            if (failure != null) onUnremoved(failure);
+            else if (Boolean.TRUE.equals(isUnused)) deleteMessages(live.storedRevision() - 1);
+            else onEventsRemoved();
+        });
     }
 
     private void onEventsRemoved() {
@@ -445,12 +460,30 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     /** Pekko stops the actor after this. */
     @Override
     public void onPersistFailure(Throwable cause, Object event, long revision) {
+        log.warn("{} stops, revision {} was not stored: {}", persistenceId, revision, cause.toString());
+        abandon(cause);
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+        log.warn("{} stops, the outcome of a consumer's command was not stored: {}", persistenceId, cause.toString());
+        abandon(cause);
+        getContext().stop(getSelf());
+    }
+
+    /** A rejection by the store concerns the first command that waits. */
+    private void abandon(Throwable cause) {
         node.onUnstored(persistenceId, cause);
         end = End.FAILED;
         live.onLeaving();
-        log.warn("{} stops, revision {} was not stored: {}", persistenceId, revision, cause.toString());
-        if (cause instanceof Rejection rejection) answers.abandonFirst(pending -> send(pending, rejection));
-        answers.abandon(pending -> send(pending, StoreFailures.toOutcome(cause)));
+        var unstored = new ArrayList<PendingCommand>();
+        sequencer.abandon(unstored::add);
+        for (var pending : unstored)
+            send(
+                    pending,
+                    cause instanceof Rejection rejection && pending == unstored.get(0)
+                            ? rejection
+                            : StoreFailures.toOutcome(cause));
     }
 
     /** Stops the actor: a rejected write also leaves the state in memory ahead of the store. */
@@ -472,8 +505,8 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         getContext().getParent().tell(new ShardRegion.Passivate(EntityStop.STOP), getSelf());
     }
 
-    private void refuseLookUps() {
-        lookUps.abandon(waiting -> send(waiting, DeadLetterResponder.MOVES));
+    private void refuseUndecided() {
+        sequencer.abandonUndecided(waiting -> send(waiting, DeadLetterResponder.MOVES));
     }
 
     private void onStop() {
@@ -481,10 +514,18 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         end = getSender().equals(getContext().getParent()) ? End.PASSIVATED : End.MOVED;
         isStopping = true;
         live.onLeaving();
-        refuseLookUps();
-        if (answers.isEmpty()) getContext().stop(getSelf());
+        refuseUndecided();
+        stopIfSettled();
     }
 
-    /** The revision of the last stored event when a decided command was about to be answered. */
-    private record Head(PendingCommand pending, long revision) {}
+    private void stopIfSettled() {
+        if (isStopping && sequencer.isSettled()) getContext().stop(getSelf());
+    }
+
+    /**
+     * A step that follows a request to the store.
+     *
+     * @param by the sequencer that was waiting. An actor that has restarted has another one, and must ignore the step
+     */
+    private record Callback(Sequencer<?> by, Runnable step) {}
 }

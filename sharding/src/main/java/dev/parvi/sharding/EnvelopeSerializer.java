@@ -9,6 +9,7 @@ import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.delivery.CommandEnvelopes;
 import dev.parvi.protobuf.CommandEnvelope;
 import dev.parvi.protobuf.CommandReply;
 import dev.parvi.protobuf.EntityAsk;
@@ -123,7 +124,8 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
         var proto = CommandReply.newBuilder()
                 .setEntityType(reply.type())
                 .setEntityId(reply.id())
-                .setMethod(reply.method());
+                .setMethod(reply.method())
+                .setKeepsOutcomes(reply.keepsOutcomes());
         return reply.outcome()
                 .fold(
                         completed -> proto.setCompleted(CommandReply.Completed.newBuilder()
@@ -144,7 +146,12 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
     }
 
     private EntityReply fromReply(CommandReply reply) throws InvalidProtocolBufferException {
-        return new EntityReply(reply.getEntityType(), reply.getEntityId(), reply.getMethod(), outcome(reply));
+        return new EntityReply(
+                reply.getEntityType(),
+                reply.getEntityId(),
+                reply.getMethod(),
+                outcome(reply),
+                reply.getKeepsOutcomes());
     }
 
     private CommandOutcome outcome(CommandReply reply) throws InvalidProtocolBufferException {

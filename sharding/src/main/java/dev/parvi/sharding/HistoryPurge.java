@@ -8,7 +8,7 @@ import org.apache.pekko.actor.ActorContext;
 
 /**
  * Tracks the deletion of the events and snapshots of a deleted entity, and the replies that wait for its end. The reply to a deletion
- * confirms that nothing is left, so it is sent only then. The events are deleted first, because a snapshot may replace events that are
+ * confirms that nothing is left, except events that consumers may need, so it is sent only then. The events are deleted first, because a snapshot may replace events that are
  * missing. The snapshots are deleted when no snapshot is being written any more.
  */
 final class HistoryPurge {

@@ -3,6 +3,7 @@ package dev.parvi.sharding;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.metrics.EntityMetrics;
 import java.util.Objects;
 import java.util.Set;
@@ -24,6 +25,7 @@ final class NodeEntities {
     private final long throughShardEveryNanos;
     private final long nanosPerRecovery;
     private final CommandPipeline.Archive archive;
+    private final DeliveryStore store;
     private final OwnershipDoubt doubt;
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
@@ -33,11 +35,9 @@ final class NodeEntities {
     private final LongAdder recovered = new LongAdder();
     private final LongAdder unstored = new LongAdder();
 
-    NodeEntities(ShardingSettings settings, CommandPipeline.Archive archive) {
-        this(settings, archive, new OwnershipDoubt(() -> false));
-    }
-
-    NodeEntities(ShardingSettings settings, CommandPipeline.Archive archive, OwnershipDoubt doubt) {
+    NodeEntities(
+            ShardingSettings settings, CommandPipeline.Archive archive, DeliveryStore store, OwnershipDoubt doubt) {
+        this.store = store;
         this.settings = settings;
         this.throughShardEveryNanos = settings.passivateAfter().toNanos() / THROUGH_SHARD_FRACTION;
         this.nanosPerRecovery = settings.passivateAfter().toNanos() / settings.liveEntitiesMax();
@@ -53,6 +53,10 @@ final class NodeEntities {
 
     CommandPipeline.Archive archive() {
         return archive;
+    }
+
+    DeliveryStore store() {
+        return store;
     }
 
     /** Returns whether other nodes may own the entities of this one by now. */

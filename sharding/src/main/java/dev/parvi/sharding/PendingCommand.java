@@ -5,7 +5,6 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Rejection;
 import dev.parvi.metrics.EntityMetrics;
-import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.sharding.explain.CommandTimes;
 import dev.parvi.traces.EntitySpans;
 import java.time.Duration;
@@ -33,7 +32,6 @@ final class PendingCommand {
     private final EntityCommand command;
     private final CommandTimes times;
     private @Nullable CommandOutcome outcome;
-    private @Nullable SnapshotRecord snapshot;
     private int events;
 
     /** @param entity the persistence id */
@@ -66,13 +64,11 @@ final class PendingCommand {
     /**
      * Records the decision.
      *
-     * @param events the number of events to store before the outcome can be sent
-     * @param snapshot the snapshot to store after the outcome is sent, or null
+     * @param events the number of events of the command
      */
-    PendingCommand decided(CommandOutcome outcome, int events, @Nullable SnapshotRecord snapshot) {
+    PendingCommand decided(CommandOutcome outcome, int events) {
         this.outcome = outcome;
         this.events = events;
-        this.snapshot = snapshot;
         return this;
     }
 
@@ -81,14 +77,9 @@ final class PendingCommand {
         return Objects.requireNonNull(outcome, "the command is not decided yet");
     }
 
-    /** Returns the number of events of the command itself. It can be zero while earlier commands wait for theirs. */
+    /** Returns the number of events of the command itself. */
     int events() {
         return events;
-    }
-
-    @Nullable
-    SnapshotRecord snapshot() {
-        return snapshot;
     }
 
     /** Returns whether the outcome confirms that the entity was deleted. */

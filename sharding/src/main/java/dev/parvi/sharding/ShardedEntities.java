@@ -9,6 +9,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.NodeName;
@@ -69,16 +70,18 @@ public final class ShardedEntities implements EntityClient {
      * Starts one shard region for each type. The node must be, or become, a member of a cluster.
      *
      * @param archive reads the outcomes that entities no longer keep in memory
+     * @param store keeps the outcomes of consumers' commands
      */
     public static ShardedEntities start(
             ActorSystem system,
             List<Entity<?, ?>> entities,
             ShardingSettings settings,
-            CommandPipeline.Archive archive) {
+            CommandPipeline.Archive archive,
+            DeliveryStore store) {
         var cluster = Cluster.get(system);
         var doubt = new OwnershipDoubt(
                 () -> cluster.state().getUnreachable().iterator().hasNext());
-        var node = new NodeEntities(settings, archive, doubt);
+        var node = new NodeEntities(settings, archive, store, doubt);
         entities.forEach(entity -> EntityRegistry.ID.get(system).add(entity.type()));
         var regions = entities.stream()
                 .collect(Collectors.toUnmodifiableMap(
@@ -176,7 +179,7 @@ public final class ShardedEntities implements EntityClient {
     private void readOutcome(EntityCommand command, CompletableFuture<CommandOutcome> answer) {
         var entity = EntityActor.persistenceId(command.type().name(), command.id());
         node.archive()
-                .find(entity, command.idempotencyKey())
+                .find(entity, command.idempotencyKey(), command.origin())
                 .whenComplete((found, failure) -> attempts.end(
                         answer,
                         failure == null && found.isPresent()
@@ -264,7 +267,7 @@ public final class ShardedEntities implements EntityClient {
         if (result.isFailure()) return Attempts.late(command);
         var reply = (EntityReply) result.get();
         if (reply.id().equals(command.id())
-                && reply.type().equals(command.type().name())) return reply.outcome();
+                && reply.type().equals(command.type().name())) return reply.outcomeOf(command);
         return new OutcomeUnknown("asked " + command.type() + "/" + command.id() + ", but " + reply.type() + "/"
                 + reply.id() + " answered");
     }

@@ -54,7 +54,7 @@ class DeletionTest {
                         .withFallback(ConfigFactory.defaultReference())
                         .resolve());
         caller = new TestKit(system);
-        node = new NodeEntities(
+        node = WithoutConsumers.node(
                 ShardingSettings.from(system.settings().config()), (entity, key) -> archive.find(entity, key));
     }
 

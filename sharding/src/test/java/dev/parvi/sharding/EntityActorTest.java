@@ -55,7 +55,7 @@ class EntityActorTest {
         journal = HeldJournal.reset();
         system = ActorSystem.create("entity", config());
         caller = new TestKit(system);
-        node = new NodeEntities(
+        node = WithoutConsumers.node(
                 ShardingSettings.from(system.settings().config()),
                 (entity, key) -> CompletableFuture.completedFuture(journal.outcome(key)));
     }
@@ -163,7 +163,7 @@ class EntityActorTest {
                 return CompletableFuture.completedFuture(head.get());
             }
         };
-        node = new NodeEntities(
+        node = WithoutConsumers.node(
                 ShardingSettings.from(system.settings().config()), archive, new OwnershipDoubt(() -> true));
         var entity = spawn("a");
         caller.watch(entity);
@@ -351,7 +351,7 @@ class EntityActorTest {
     @Test
     void a_quarantine_ends_although_commands_keep_arriving() {
         var shortRetry = ConfigFactory.parseString("parvi.sharding.quarantine-retry = 1s");
-        node = new NodeEntities(
+        node = WithoutConsumers.node(
                 ShardingSettings.from(shortRetry.withFallback(config())),
                 (entity, key) -> CompletableFuture.completedFuture(journal.outcome(key)));
         journal.store(event(Ledger.cursed(13)));
@@ -424,7 +424,7 @@ class EntityActorTest {
             journal.hold();
             var settings = ConfigFactory.parseString("parvi.sharding.slow-after = 1s")
                     .withFallback(system.settings().config());
-            node = new NodeEntities(ShardingSettings.from(settings), (id, key) -> new CompletableFuture<>());
+            node = WithoutConsumers.node(ShardingSettings.from(settings), (id, key) -> new CompletableFuture<>());
             var entity = spawn("a");
             tell(entity, "Add", 5);
             awaitHeld(1);

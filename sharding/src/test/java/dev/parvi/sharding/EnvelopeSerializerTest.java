@@ -9,6 +9,7 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Ledger;
 import dev.parvi.entity.LedgerCommands;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Origin;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
@@ -48,6 +49,21 @@ class EnvelopeSerializerTest {
                 .isEqualTo(LedgerCommands.command("ä/1", "Add", 5, "k1", 7, deadline));
         assertThat(overTheWire(LedgerCommands.command("a", "Read", 0, "", -1, deadline)))
                 .isEqualTo(LedgerCommands.command("a", "Read", 0, "", -1, deadline));
+    }
+
+    @Test
+    void a_consumers_command_keeps_its_origin_and_is_repeated_if_an_earlier_release_rejects_it()
+            throws NotSerializableException {
+        var ofClient = LedgerCommands.command("a", "Take", 5, "k1", -1, Instant.EPOCH);
+        var ofConsumer = ofClient.withOrigin(Origin.ofEvent("steps", 1, "ledger/s"));
+        var rejection = Rejection.of(Rejection.Code.FAILED_PRECONDITION, "too low");
+        var earlier = (EntityReply) overTheWire(new EntityReply("ledger", "a", "Take", rejection, false));
+        var current = (EntityReply) overTheWire(new EntityReply("ledger", "a", "Take", rejection));
+
+        assertThat(overTheWire(ofConsumer)).isEqualTo(ofConsumer);
+        assertThat(earlier.outcomeOf(ofConsumer)).isInstanceOf(NotServing.class);
+        assertThat(earlier.outcomeOf(ofClient)).isInstanceOf(Rejection.class);
+        assertThat(current.outcomeOf(ofConsumer)).isInstanceOf(Rejection.class);
     }
 
     @Test

@@ -135,7 +135,7 @@ class ForgottenKeyTest {
 
     private ActorRef spawn(CommandPipeline.Archive archive) {
         var settings = ShardingSettings.from(system.settings().config());
-        return system.actorOf(EntityActor.props(new Ledger(), new NodeEntities(settings, archive)), "a");
+        return system.actorOf(EntityActor.props(new Ledger(), WithoutConsumers.node(settings, archive)), "a");
     }
 
     private void sendAll(ActorRef entity) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class HistoryPurgeTest {
     private static final CommandOutcome DONE = new CommandOutcome.Completed(2, Empty.getDefaultInstance(), false);
 
-    private static final PendingCommand ANSWER = PendingCommands.named("a").decided(DONE, 1, null);
+    private static final PendingCommand ANSWER = PendingCommands.named("a").decided(DONE, 1);
 
     private final HistoryPurge removal = new HistoryPurge();
     private final List<PendingCommand> answered = new ArrayList<>();

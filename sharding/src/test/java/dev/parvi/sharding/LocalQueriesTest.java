@@ -28,7 +28,7 @@ class LocalQueriesTest {
     private static final Version<?, ?> TWO = new Version<>(
             new Ledger(), "a", 2, LedgerState.newBuilder().setTotal(5).build(), false, 1_000);
 
-    private final NodeEntities node = new NodeEntities(
+    private final NodeEntities node = WithoutConsumers.node(
             ShardingSettings.from(ConfigFactory.load()),
             (entity, key) -> CompletableFuture.completedFuture(Optional.empty()));
     private final LiveEntity entity = node.onStarted("ledger", "ledger/a", ActorRef.noSender());

@@ -54,7 +54,8 @@ class ShardedEntitiesTest {
                 SYSTEM,
                 List.of(new Ledger()),
                 ShardingSettings.from(SYSTEM.settings().config()),
-                (entity, key) -> CompletableFuture.completedFuture(Optional.empty()));
+                (entity, key) -> CompletableFuture.completedFuture(Optional.empty()),
+                WithoutConsumers.STORE);
     }
 
     @BeforeAll
@@ -181,7 +182,8 @@ class ShardedEntitiesTest {
                 SYSTEM,
                 List.of(),
                 ShardingSettings.from(SYSTEM.settings().config()),
-                (entity, key) -> CompletableFuture.completedFuture(Optional.empty()));
+                (entity, key) -> CompletableFuture.completedFuture(Optional.empty()),
+                WithoutConsumers.STORE);
 
         assertThat(nobody.ask(command("a", "Add", 1, "")).join()).isInstanceOf(NotServing.class);
     }

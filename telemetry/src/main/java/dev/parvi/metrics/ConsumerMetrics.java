@@ -23,7 +23,15 @@ public final class ConsumerMetrics {
             "Time between the scheduled time of a command and an attempt to send it",
             MeasurementUnit.time().milliseconds());
 
+    private static final Metric.Counter REJECTIONS = Kamon.counter(
+            "parvi.consumer.rejections", "Commands of consumers and timers that their entities have rejected");
+    private static final Metric.Gauge STOPPED = Kamon.gauge(
+            "parvi.consumer.stopped", "1 while a worker waits until an operator resets its consumer, otherwise 0");
+
     private final Counter handled;
+    private final Counter awaitedRejections;
+    private final Counter otherRejections;
+    private final Gauge stopped;
     private final Counter failed;
     private final Gauge held;
     private final Histogram lateness;
@@ -32,6 +40,9 @@ public final class ConsumerMetrics {
         handled = EVENTS.withTags(Tags.of("consumer", consumer, "outcome", "handled"));
         failed = EVENTS.withTags(Tags.of("consumer", consumer, "outcome", "failed"));
         held = HELD.withTags(Tags.of("consumer", consumer, "slices", slices));
+        awaitedRejections = REJECTIONS.withTags(Tags.of("consumer", consumer, "awaited", "true"));
+        otherRejections = REJECTIONS.withTags(Tags.of("consumer", consumer, "awaited", "false"));
+        stopped = STOPPED.withTags(Tags.of("consumer", consumer, "slices", slices));
         lateness = LATENESS.withTags(Tags.of("consumer", consumer));
     }
 
@@ -46,6 +57,15 @@ public final class ConsumerMetrics {
 
     public void onFailed() {
         failed.increment();
+    }
+
+    /** @param isAwaited whether the consumer has awaited anything in this event */
+    public void onRejected(boolean isAwaited) {
+        (isAwaited ? awaitedRejections : otherRejections).increment();
+    }
+
+    public void showStopped(boolean isStopped) {
+        stopped.update(isStopped ? 1 : 0);
     }
 
     /** Records that a scheduled command is sent. */

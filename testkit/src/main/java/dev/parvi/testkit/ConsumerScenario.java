@@ -75,7 +75,7 @@ public final class ConsumerScenario<E extends Message> {
     public ConsumerScenario<E> when(E event) {
         sent.clear();
         var record = EventRecord.newBuilder()
-                .setType(event.getDescriptorForType().getFullName())
+                .setType(consumer.type().eventNames().get(0))
                 .setPayload(event.toByteString())
                 .setTimeMillis(now.toEpochMilli());
         InMemoryDelivery.run(consumer, this::answer, timers, id, ++revision, record.build());

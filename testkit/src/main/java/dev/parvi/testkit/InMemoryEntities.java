@@ -87,8 +87,10 @@ public final class InMemoryEntities implements EntityClient {
             return CompletableFuture.completedFuture(new NotServing("no entity serves the type " + command.type()));
         var pipeline = alive.computeIfAbsent(
                 new Address(command.type().name(), command.id()), address -> pipeline(entity, address.id()));
-        // The client does not know the time that has passed in this test only.
-        var inTime = command.withDeadline(command.deadline().plus(passed));
+        // The deadline is from the system clock, not from that of this test. Nodes give each attempt of a consumer a
+        // new one.
+        var isLate = !command.origin().hasFinalOutcomes() && command.deadline().isBefore(Instant.now());
+        var inTime = command.withDeadline(isLate ? Instant.MIN : Instant.MAX);
         return CompletableFuture.completedFuture(pipeline.decide(inTime, now())
                 .fold(CommandPipeline.Decision.Answer::outcome, append -> {
                     var first = pipeline.revision() - append.events().size() + 1;

@@ -1,34 +1,28 @@
 package dev.parvi.testkit;
 
-import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.NotServing;
+import dev.parvi.entity.delivery.DeliveryContext;
+import dev.parvi.entity.delivery.Schedule.Change;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /** The commands that consumers have scheduled within a test. */
 final class InMemoryTimers {
     private final Map<Key, Timer> timers = new LinkedHashMap<>();
 
-    CompletableFuture<CommandOutcome> schedule(
-            String consumer, String entity, String name, Instant time, EntityCommand command) {
-        var key = new Key(consumer, entity, name);
-        timers.put(key, new Timer(key, time, command));
-        return CompletableFuture.completedFuture(
-                new NotServing("the command is sent at " + time + ", so it has no reply yet"));
-    }
-
-    void cancel(String consumer, String entity, String name) {
-        timers.remove(new Key(consumer, entity, name));
-    }
-
-    void cancelAll(String consumer, String entity) {
-        timers.keySet().removeIf(key -> key.consumer.equals(consumer) && key.entity.equals(entity));
+    /** Applies the changes of an event that was handled. */
+    void change(String consumer, DeliveryContext handled) {
+        for (var change : handled.timers()) {
+            var key = new Key(consumer, change.entity(), change.name());
+            if (change.name().equals(Change.ALL))
+                timers.keySet().removeIf(each -> each.consumer.equals(consumer) && each.entity.equals(key.entity));
+            else if (change.isCancellation()) timers.remove(key);
+            else timers.put(key, new Timer(key, handled.commandOf(change)));
+        }
     }
 
     List<Timer> all() {
@@ -38,7 +32,7 @@ final class InMemoryTimers {
     /** Returns the earliest timer up to this time. */
     Optional<Timer> next(Instant end) {
         return timers.values().stream()
-                .filter(timer -> !timer.time.isAfter(end))
+                .filter(timer -> !timer.time().isAfter(end))
                 .min(Comparator.comparing(Timer::time));
     }
 
@@ -46,7 +40,11 @@ final class InMemoryTimers {
         timers.remove(timer.key);
     }
 
-    record Timer(Key key, Instant time, EntityCommand command) {}
+    record Timer(Key key, EntityCommand command) {
+        Instant time() {
+            return command.notBefore();
+        }
+    }
 
     /** @param name the name of the timer, unique for the consumer and the entity */
     record Key(String consumer, String entity, String name) {}

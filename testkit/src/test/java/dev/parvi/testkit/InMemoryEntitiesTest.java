@@ -1,7 +1,11 @@
 package dev.parvi.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.EventContext;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
 import java.time.Clock;
@@ -11,6 +15,7 @@ import java.time.ZoneOffset;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class InMemoryEntitiesTest {
@@ -57,12 +62,38 @@ final class InMemoryEntitiesTest {
     void the_principal_and_the_time_reach_the_entity() {
         var noon = Instant.parse("2030-06-01T12:00:00Z");
         var entities = InMemoryEntities.of(Clock.fixed(noon, ZoneOffset.UTC), new Counter());
-        var late = CounterClient.of(entities).within(Duration.ofDays(36_500));
 
-        var total = late.as("alice").add("a", add(1)).join();
+        var total = CounterClient.of(entities).as("alice").add("a", add(1)).join();
 
         assertThat(total.getCaller()).isEqualTo("alice");
         assertThat(total.getTimeMillis()).isEqualTo(noon.toEpochMilli());
+    }
+
+    @Test
+    void a_consumer_cannot_schedule_what_a_node_refuses() {
+        assertThatThrownBy(() -> deliver(context ->
+                        CounterClient.of(context.at(context.time())).get("b", GetRequest.getDefaultInstance())))
+                .hasMessage("Get is a query, which cannot be scheduled");
+        assertThatThrownBy(() -> deliver(context -> context.cancel("n".repeat(201))))
+                .hasMessageContaining("longer than 200 characters");
+        assertThatThrownBy(() -> deliver(
+                        context -> CounterClient.of(context.at(context.time())).add("INV/7", add(1))))
+                .hasMessageContaining("has a slash");
+    }
+
+    private static void deliver(Consumer<EventContext> reaction) {
+        var entities = InMemoryEntities.of(CLOCK, new Counter()).with(new EventConsumer<CounterEvent>() {
+            @Override
+            public EntityType<?, CounterEvent> type() {
+                return CounterEntity.TYPE;
+            }
+
+            @Override
+            protected void accept(CounterEvent event, EventContext context) {
+                reaction.accept(context);
+            }
+        });
+        var unused = CounterClient.of(entities).add("a", add(1));
     }
 
     /** Returns the exception as a callback gets it, without the wrapper of {@code join}. */

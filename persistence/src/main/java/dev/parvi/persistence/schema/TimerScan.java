@@ -1,9 +1,9 @@
 package dev.parvi.persistence.schema;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.parvi.entity.delivery.Schedule.Timer;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Slices;
-import dev.parvi.persistence.TimerStore.Timer;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.schema.SchemaCheck.Problem;
 import dev.parvi.protobuf.CommandEnvelope;

@@ -1,5 +1,7 @@
 package dev.parvi.persistence.transfer;
 
+import dev.parvi.entity.delivery.StepLog;
+import dev.parvi.entity.outcomes.OutcomeLog;
 import dev.parvi.persistence.ClusterClaim;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.EntityExtent;
@@ -112,12 +114,38 @@ public final class Export {
                 if (!cursor.isEmpty()) out.write(checkpoint(cursor));
                 out.flush();
             } while (!cursor.isEmpty());
+            if (!prefix.isEmpty())
+                for (var logs : List.of(OutcomeLog.PREFIX + prefix, StepLog.PREFIX)) writeLogs(logs, workers, out);
         }
         out.write(ExportBlock.newBuilder()
                 .setFooter(ExportFooter.newBuilder().setTotals(tally.totals().toStored()))
                 .build());
         out.flush();
         return tally.totals();
+    }
+
+    /** Adds Parvi's own logs about the wanted entities. There is no checkpoint between them, because a cursor is valid for one prefix. */
+    private void writeLogs(String start, WorkerPool workers, ExportFile.Writer out) {
+        var cursor = "";
+        do {
+            var at = cursor;
+            var page = Retry.get(() -> store.entities(start, at, PAGE));
+            workers.forEach(page.entities(), extent -> {
+                if (subjectOf(extent.entity()).startsWith(prefix)) new History(extent, out).write();
+            });
+            cursor = page.next();
+        } while (!cursor.isEmpty());
+    }
+
+    /** Returns the entity that a log of outcomes or steps is about. Returns any other id unchanged. */
+    static String subjectOf(String id) {
+        if (id.startsWith(OutcomeLog.PREFIX)) return id.substring(OutcomeLog.PREFIX.length());
+        return id.startsWith(StepLog.PREFIX) ? id.substring(id.indexOf('/', StepLog.PREFIX.length()) + 1) : id;
+    }
+
+    /** Returns what an entity adds to the totals. Users count their own entities and events, not the logs about them. */
+    static Totals counted(String id, Totals totals) {
+        return subjectOf(id).equals(id) ? totals : Totals.NONE;
     }
 
     /** Returns whether the entity holds data that is only valid in this store, such as its owner or a position in its change feed. */
@@ -169,7 +197,7 @@ public final class Export {
             var last = ExportedEvents.newBuilder().setEnds(true);
             snapshot.ifPresent(present -> last.setSnapshot(stored(present)));
             writeBlock(last);
-            tally.add(new Totals(1, 0, snapshot.isPresent() ? 1 : 0));
+            tally.add(counted(extent.entity(), new Totals(1, 0, snapshot.isPresent() ? 1 : 0)));
         }
 
         /**
@@ -212,7 +240,7 @@ public final class Export {
             } catch (IOException failure) {
                 throw new UncheckedIOException(failure.getMessage(), failure);
             }
-            tally.add(new Totals(0, events.size(), 0));
+            tally.add(counted(extent.entity(), new Totals(0, events.size(), 0)));
             events.clear();
         }
 

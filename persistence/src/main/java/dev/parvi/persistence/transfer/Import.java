@@ -1,6 +1,8 @@
 package dev.parvi.persistence.transfer;
 
+import dev.parvi.entity.delivery.Positions;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.persistence.schema.StoredCatalog;
 import dev.parvi.persistence.schema.StoredIndexes;
 import dev.parvi.protobuf.ExportedEvents;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,7 @@ public final class Import {
     private final String prefix;
     private final Progress progress;
     private final Tally tally;
+    private final Map<String, Boolean> marked = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     /**
@@ -94,8 +98,17 @@ public final class Import {
     private void enqueue(ExportedEvents events, List<ImportThread> threads) throws InterruptedException {
         throwFailure();
         // Releases that do not know these entities export them.
-        if (events.getEntity().startsWith(prefix) && !Export.isOfThisStore(events.getEntity()))
+        if (Export.subjectOf(events.getEntity()).startsWith(prefix) && !Export.isOfThisStore(events.getEntity()))
             threads.get(Math.floorMod(events.getEntity().hashCode(), THREADS)).put(events);
+    }
+
+    /** An export does not say which events the consumers have handled, so they must not receive its events before an operator has decided. */
+    private void stopConsumers(String entity) {
+        if (entity.startsWith(".") || !entity.contains("/")) return;
+        marked.computeIfAbsent(entity.substring(0, entity.indexOf('/')), type -> {
+            Retry.get(() -> Positions.beforeImport(new StoreAdapter(target), type));
+            return true;
+        });
     }
 
     private void throwFailure() {
@@ -133,11 +146,12 @@ public final class Import {
 
         private void store(ExportedEvents block) {
             try {
-                var entity = begun.computeIfAbsent(block.getEntity(), id -> new ImportedEntity(target, id));
+                var entity = begun.computeIfAbsent(
+                        block.getEntity(), id -> new ImportedEntity(target, id, () -> stopConsumers(id)));
                 entity.store(block);
                 if (block.getEnds()) begun.remove(block.getEntity());
                 var isNew = new Totals(block.getEnds() ? 1 : 0, block.getEventsCount(), block.hasSnapshot() ? 1 : 0);
-                tally.sum(isNew);
+                tally.sum(Export.counted(block.getEntity(), isNew));
             } catch (RuntimeException failed) {
                 failure.compareAndSet(null, failed);
             }

@@ -1,12 +1,15 @@
 package dev.parvi.persistence.transfer;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.outcomes.OutcomeLog;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Append;
 import dev.parvi.persistence.EventStore.Appended;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.Snapshot;
 import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ExportedEvent;
 import dev.parvi.protobuf.ExportedEvents;
 import dev.parvi.protobuf.ExportedSnapshot;
@@ -28,6 +31,7 @@ final class ImportedEntity {
 
     private final EventStore target;
     private final String entity;
+    private final Runnable beforeAppend;
     /** The head of the target's history. */
     private long head = -1;
 
@@ -45,7 +49,9 @@ final class ImportedEntity {
     private final List<Record> gathered = new ArrayList<>();
     private long gatheredBytes;
 
-    ImportedEntity(EventStore target, String entity) {
+    /** @param beforeAppend called before each append, so not if the target has all events */
+    ImportedEntity(EventStore target, String entity, Runnable beforeAppend) {
+        this.beforeAppend = beforeAppend;
         this.target = target;
         this.entity = entity;
     }
@@ -70,10 +76,16 @@ final class ImportedEntity {
             flush();
             writer = event.getWriter();
         }
-        record = event.getRecord();
         reached++;
+        record = withoutIntent(new StoredEvent(entity, reached, writer, event.getRecord()));
         if (reached > head) gather(new StoredEvent(entity, reached, writer, record).toRecord());
         else if (reached == head && !isSame) requireSame(head);
+    }
+
+    private static ByteString withoutIntent(StoredEvent event) {
+        if (!event.entity().startsWith(OutcomeLog.PREFIX) || event.record().isEmpty()) return event.record();
+        var entry = new Logs.Entry(event.entity(), event.revision(), StoredEvents.require(event));
+        return StoredEvents.toRecord(OutcomeLog.withoutIntent(entry)).bytes();
     }
 
     private void gather(Record next) {
@@ -91,6 +103,7 @@ final class ImportedEntity {
     }
 
     private void append(String by, List<Record> records) {
+        beforeAppend.run();
         var append = new Append(entity, head, by, records);
         var result = Retry.get(() -> target.append(append));
         if (!(result instanceof Appended))
@@ -127,7 +140,7 @@ final class ImportedEntity {
             return target.replay(entity, revision, revision, 1, there::add);
         });
         for (var event : there)
-            if (!event.writer().equals(writer) || !event.record().equals(record))
+            if (!event.writer().equals(writer) || !withoutIntent(event).equals(record))
                 throw new TransferFailure("The target has another " + entity + ": its event at revision " + revision
                         + " differs. It was not changed; import into a store without this entity");
         isSame = true;

@@ -119,11 +119,24 @@ public final class Verification {
         private void check(long revision, OutcomeRecord outcome) {
             var key = outcome.getIdempotencyKey();
             if (key.isEmpty()) return;
+            // In Parvi's own logs, keys only serve to find entries.
+            if (!extent.entity().startsWith(".")) checkOnce(revision, outcome);
+            if (looksUpKeys && !key.startsWith(EntityCommand.GENERATED_KEY_PREFIX)) toLookUp.put(key, revision);
+        }
+
+        /** A client and a consumer may use the same key. */
+        private void checkOnce(long revision, OutcomeRecord outcome) {
             if (outcome.getRevision() != revision)
                 report(extent.entity(), revision, "carries an outcome of revision " + outcome.getRevision());
-            var earlier = revisionsByKey.put(key, revision);
+            var key = outcome.getIdempotencyKey();
+            Long earlier = null;
+            if (!outcome.hasOrigin() || outcome.getOrigin().isEmpty())
+                earlier = revisionsByKey.put("client " + key, revision);
+            if (!outcome.hasOrigin() || !outcome.getOrigin().isEmpty()) {
+                var ofConsumer = revisionsByKey.put("consumer " + key, revision);
+                if (ofConsumer != null) earlier = ofConsumer;
+            }
             if (earlier != null) report(extent.entity(), revision, "has the idempotency key of revision " + earlier);
-            if (looksUpKeys && !key.startsWith(EntityCommand.GENERATED_KEY_PREFIX)) toLookUp.put(key, revision);
         }
 
         private void lookUp(String key, long revision) {

@@ -114,7 +114,9 @@ final class Stores {
         var cursor = "";
         do {
             var page = get(store.entities("", cursor, 300));
-            for (var extent : page.entities()) all.put(extent.entity(), contents(store, extent));
+            for (var extent : page.entities())
+                if (!extent.entity().startsWith(EventStore.CONSUMERS + ".imports/"))
+                    all.put(extent.entity(), contents(store, extent));
             cursor = page.next();
         } while (!cursor.isEmpty());
         return all;

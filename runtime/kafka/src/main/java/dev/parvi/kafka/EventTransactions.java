@@ -3,9 +3,9 @@ package dev.parvi.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.delivery.TransactionalConsumer;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.TopicMark;
-import dev.parvi.runtime.consumers.TransactionalConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package dev.parvi.kafka;
 
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.delivery.TransactionalConsumer;
 import dev.parvi.http.ExternalMessages;
-import dev.parvi.runtime.consumers.TransactionalConsumer;
 import java.util.function.Supplier;
 
 /** Writes the public events of an entity type to a topic, each exactly once. */

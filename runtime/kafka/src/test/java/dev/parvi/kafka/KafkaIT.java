@@ -146,6 +146,38 @@ class KafkaIT {
     }
 
     @Test
+    void a_rejected_record_stays_rejected_when_it_is_read_again() throws IOException {
+        var settings = Files.writeString(
+                folder.resolve("withdrawals.conf"),
+                "parvi.kafka { servers = \"" + broker.address()
+                        + "\", group = again, in = [{topic = withdrawals, entity = account, method = Withdraw}] }");
+        topics.read("withdrawals");
+        topics.send("withdrawals", "alice", "{\"amount\": 70}");
+        try (var bank = TestCluster.startInOneJvm(folder.resolve("bank"), 1, List.of("--config", settings.toString()));
+                var admin = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
+            await().atMost(SOON)
+                    .until(() -> topics.read("withdrawals.dead-letters").size() == 1);
+            assertThat(TestNode.send("POST", bank.url() + "/account/alice/deposit", "{\"amount\": 100}")
+                            .statusCode())
+                    .isEqualTo(200);
+            bank.apply(Fault.terminate("A"));
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .untilAsserted(() ->
+                            admin.deleteConsumerGroups(List.of("again")).all().get());
+            topics.send("withdrawals", "alice", "{\"amount\": 1}");
+            bank.apply(Fault.restart("A"));
+
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(
+                            () -> TestNode.send("GET", bank.url() + "/account/alice", "")
+                                    .body(),
+                            body -> body.contains("\"99\""));
+        }
+    }
+
+    @Test
     void records_that_wait_are_counted() {
         topics.read("waiting");
         for (var n = 1; n <= 3; n++) topics.send("waiting", "d" + n, "{}");

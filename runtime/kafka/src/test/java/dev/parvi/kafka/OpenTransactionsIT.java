@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.entity.delivery.TransactionalConsumer;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.kafka.server.KafkaServer;
 import dev.parvi.protobuf.TopicMark;
-import dev.parvi.runtime.consumers.TransactionalConsumer;
 import dev.parvi.samples.rides.Driver;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,13 +3,14 @@ package dev.parvi.runtime.consumers;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.PositionLog;
+import dev.parvi.entity.delivery.Positions;
+import dev.parvi.entity.delivery.Purger;
+import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.EventStore.FeedPage;
-import dev.parvi.persistence.EventStore.LostCursor;
-import dev.parvi.persistence.EventStore.Slices;
-import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.persistence.StoredEvents;
-import dev.parvi.persistence.TimerStore.Timer;
+import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.CommandEnvelope;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerView;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
 
 /**
  * Shows and changes the positions of consumers in the store. A running worker notices a change by the fencing check of its position, on
@@ -40,13 +40,15 @@ public final class ConsumerAdmin {
     private static final int SCHEDULED_MAX = 20;
 
     private final List<EventConsumer<?>> consumers;
-    private final EventStore store;
+    private final DeliveryStore store;
+    private final Positions positions;
     /** The scanned range of each worker. The next read continues after it, because there may be many events of other types. */
     private final Map<String, Scanned> scanned = new ConcurrentHashMap<>();
 
     public ConsumerAdmin(List<EventConsumer<?>> consumers, EventStore store) {
         this.consumers = consumers;
-        this.store = store;
+        this.store = new StoreAdapter(store);
+        this.positions = new Positions(this.store);
     }
 
     /** Returns the names of the consumers. */
@@ -54,10 +56,13 @@ public final class ConsumerAdmin {
         return consumers.stream().map(EventConsumer::name).sorted().toList();
     }
 
-    /** Returns all consumers with their waiting events. Reads the store. */
+    /** Returns all consumers with their waiting events, the built-in ones only if they hold any. Reads the store. */
     public ConsumersView view() {
         var all = ConsumersView.newBuilder();
-        for (var consumer : consumers) all.addConsumers(view(consumer));
+        for (var consumer : consumers) {
+            var view = view(consumer);
+            if (view.getHeldCount() > 0 || !(consumer instanceof Purger)) all.addConsumers(view);
+        }
         return all.build();
     }
 
@@ -74,49 +79,50 @@ public final class ConsumerAdmin {
         var view = ConsumerView.newBuilder()
                 .setName(consumer.name())
                 .setEntityType(consumer.type().name());
+        var isPurger = consumer instanceof Purger;
+        if (!isPurger && positions.isImported(consumer.type().name()).join()) view.setStopped(Positions.IMPORTED);
         var oldest = Long.MAX_VALUE;
-        for (var slices : Consumers.workers()) {
-            var position = new PositionLog(store, consumer.name(), slices).read();
-            position.map(ConsumerPosition::getHeldList).orElse(List.of()).forEach(held -> view.addHeld(view(held)));
-            if (position.isPresent() || consumer.receivesOldEvents())
-                oldest = Math.min(
-                        oldest,
-                        oldest(
-                                consumer,
-                                slices,
-                                position.map(ConsumerPosition::getCursor).orElse("")));
+        for (var worker = 0; worker < DeliveryStore.WORKERS; worker++) {
+            var stored = new PositionLog(store, consumer.name(), worker).read().join();
+            var position = stored.orElse(ConsumerPosition.getDefaultInstance());
+            position.getHeldList().forEach(held -> view.addHeld(view(held)));
+            if (!position.getStopped().isEmpty()) view.setStopped(position.getStopped());
+            if (isPurger || !view.getStopped().isEmpty() || stored.isEmpty() && !consumer.receivesOldEvents()) continue;
+            try {
+                oldest = Math.min(oldest, oldest(consumer, worker, position.getCursor()));
+            } catch (DeliveryStore.CursorLost lost) {
+                view.setStopped(Positions.lost(lost));
+            }
         }
-        if (oldest != Long.MAX_VALUE) view.setWaitingSince(Timestamps.fromMillis(oldest));
+        if (oldest != Long.MAX_VALUE && view.getStopped().isEmpty())
+            view.setWaitingSince(Timestamps.fromMillis(oldest));
         return view.build();
     }
 
     /** Returns the time of the first event after the cursor, or the maximum if there is none. */
-    private long oldest(EventConsumer<?> consumer, Slices slices, String cursor) {
-        var worker = consumer.name() + "/" + slices.first();
-        var known = scanned.get(worker);
+    private long oldest(EventConsumer<?> consumer, int worker, String cursor) {
+        var name = consumer.name() + "/" + worker;
+        var known = scanned.get(name);
         var at = known != null && known.from().equals(cursor) ? known.to() : cursor;
         while (true) {
-            var page = read(consumer, slices, at, 1);
+            var page = read(consumer, worker, at, 1);
             if (!page.events().isEmpty()) return time(page.events().get(0));
             at = page.next();
-            scanned.put(worker, new Scanned(cursor, at));
+            scanned.put(name, new Scanned(cursor, at));
             if (page.isLast()) return Long.MAX_VALUE;
         }
     }
 
-    private FeedPage read(EventConsumer<?> consumer, Slices slices, String cursor, int max) {
-        var prefix = consumer.type().name() + "/";
+    private DeliveryStore.Page read(EventConsumer<?> consumer, int worker, String cursor, int max) {
         try {
-            return store.feed(slices, prefix, cursor, max).join();
+            return store.feed(worker, consumer.type().name(), cursor, max).join();
         } catch (CompletionException unread) {
-            if (!(unread.getCause() instanceof LostCursor)) throw unread;
-            // The consumer will begin again, too.
-            return store.feed(slices, prefix, "", max).join();
+            throw unread.getCause() instanceof DeliveryStore.CursorLost lost ? lost : unread;
         }
     }
 
-    private static long time(StoredEvent event) {
-        return StoredEvents.record(event).getTimeMillis();
+    private static long time(Logs.Entry stored) {
+        return stored.event().getTimeMillis();
     }
 
     /** Adds the consumers that have not handled all events of the entity, and what they have scheduled because of it. Reads the store. */
@@ -124,9 +130,13 @@ public final class ConsumerAdmin {
         var scheduled = new ArrayList<ScheduledCommand>();
         for (var consumer : consumers) {
             if (!entity.startsWith(consumer.type().name() + "/")) continue;
-            var log = new PositionLog(store, consumer.name(), worker(Slices.of(entity)));
-            pending(consumer, entity, log.read()).ifPresent(explanation::addPending);
-            for (var timer : store.timers().of(log.entity(), entity).join()) scheduled.add(view(consumer, timer));
+            var log = new PositionLog(store, consumer.name(), store.workerOf(entity));
+            try {
+                pending(consumer, entity, log.read().join()).ifPresent(explanation::addPending);
+            } catch (DeliveryStore.CursorLost lost) {
+                explanation.addPending(PendingEvents.newBuilder().setConsumer(consumer.name()));
+            }
+            for (var timer : store.schedule().of(log.name(), entity).join()) scheduled.add(view(consumer, timer));
         }
         scheduled.stream()
                 .sorted(Comparator.comparing(ScheduledCommand::getTime, Timestamps.comparator()))
@@ -149,20 +159,20 @@ public final class ConsumerAdmin {
 
     private Optional<PendingEvents> pending(
             EventConsumer<?> consumer, String entity, Optional<ConsumerPosition> position) {
-        var slices = worker(Slices.of(entity));
+        var worker = store.workerOf(entity);
         var pending = PendingEvents.newBuilder().setConsumer(consumer.name());
         for (var held : position.map(ConsumerPosition::getHeldList).orElse(List.of()))
             if (held.getEntity().equals(entity))
                 return Optional.of(pending.setRevision(held.getRevision())
                         .setHeld(view(held))
                         .build());
-        if (position.isEmpty() && !consumer.receivesOldEvents()) return Optional.empty();
+        if (consumer instanceof Purger || position.isEmpty() && !consumer.receivesOldEvents()) return Optional.empty();
         var page =
-                read(consumer, slices, position.map(ConsumerPosition::getCursor).orElse(""), PAGE);
+                read(consumer, worker, position.map(ConsumerPosition::getCursor).orElse(""), PAGE);
         var oldest = page.events().stream().findFirst();
         for (var pages = 1; ; pages++) {
             for (var event : page.events())
-                if (event.entity().equals(entity))
+                if (event.log().equals(entity))
                     return Optional.of(pending.setRevision(event.revision())
                             .setWaitingSince(Timestamps.fromMillis(time(event)))
                             .build());
@@ -170,7 +180,7 @@ public final class ConsumerAdmin {
             if (pages == PAGES_MAX)
                 return oldest.map(first -> pending.setWaitingSince(Timestamps.fromMillis(time(first)))
                         .build());
-            page = read(consumer, slices, page.next(), PAGE);
+            page = read(consumer, worker, page.next(), PAGE);
         }
     }
 
@@ -185,56 +195,27 @@ public final class ConsumerAdmin {
     }
 
     /**
-     * Starts the next attempt for a held entity now. Returns whether the consumer holds it.
+     * Resolves the held event of an entity. Returns whether the consumer holds it.
      *
-     * @param skipped the revision of the failed event to leave out, or 0 to repeat it. If the entity is not held at this revision, nothing is
-     *     changed
+     * @param revision that of the held event, or 0 for any
      */
-    public boolean retry(String consumer, String entity, long skipped) {
-        return change(consumer, Slices.of(entity), position -> {
-            var held = position.getHeldList().stream()
-                    .map(each -> each.getEntity().equals(entity) && (skipped == 0 || skipped == each.getRevision())
-                            ? HeldEntities.waiting(entity, each.getRevision() + (skipped == 0 ? 0 : 1)).toBuilder()
-                                    .setLastRevision(each.getLastRevision())
-                                    .build()
-                            : each)
-                    .toList();
-            return position.toBuilder().clearHeld().addAllHeld(held).build();
-        });
+    public boolean resolve(String consumer, String entity, long revision, Positions.Resolution resolution) {
+        return positions.resolve(consumer, entity, revision, resolution).join();
     }
 
     /**
-     * Moves a consumer to the first event or past the last one. Held entities are released. Without a mark, consumers with transactions do
-     * not skip events that they have handled.
+     * Moves a consumer to the first event or past the last one, also if it is stopped.
      *
      * @param toEnd whether to leave out all events that are stored now
      */
-    public void reset(String consumer, boolean toEnd) {
-        var cursor = toEnd ? store.feedEnd().join() : "";
-        for (var slices : Consumers.workers())
-            change(
-                    consumer,
-                    slices.first(),
-                    position -> ConsumerPosition.newBuilder().setCursor(cursor).build());
-    }
-
-    /** Returns whether the position has changed. */
-    private boolean change(String consumer, int slice, UnaryOperator<ConsumerPosition> change) {
-        var log = new PositionLog(store, consumer, worker(slice));
-        while (true) {
-            var before = log.read().orElse(ConsumerPosition.getDefaultInstance());
-            var after = change.apply(before);
-            if (after.equals(before)) return false;
-            if (log.write(after.getCursor(), after.getHeldList(), after.getMark())) return true;
-        }
-    }
-
-    /** Returns the slices of the worker that has this one. */
-    private static Slices worker(int slice) {
-        return Consumers.workers().stream()
-                .filter(each -> each.first() <= slice && slice <= each.last())
-                .findFirst()
-                .orElseThrow();
+    public void reset(String name, boolean toEnd) {
+        // A worker that starts later would otherwise stop the consumer again.
+        for (var consumer : consumers)
+            if (consumer.name().equals(name))
+                positions
+                        .stopAfterImport(consumer.type().name(), Consumers.namesOf(consumer.type(), consumers))
+                        .join();
+        positions.reset(name, toEnd).join();
     }
 
     /** A part of the feed without events for a worker, from the cursor in its position. */

@@ -4,9 +4,10 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.metrics.ConsumerMetrics;
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.Purger;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.EventStore.Slices;
+import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.runtime.watch.PeriodicTask;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,16 +18,14 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
@@ -38,37 +37,26 @@ import org.slf4j.LoggerFactory;
 public final class Consumers {
     private static final Logger LOG = LoggerFactory.getLogger(Consumers.class);
 
-    private static final int WORKERS = 4;
-    private static final int SLICES_EACH = Slices.COUNT / WORKERS;
+    /** The events of one consumer that a node delivers at a time. Its workers share them equally. */
     private static final int DELIVERIES_MAX = 64;
+
     private static final Duration END_MAX = Duration.ofSeconds(5);
     private static final Duration ASSIGNED_EVERY = Duration.ofMillis(500);
     private static final Set<MemberStatus> SERVING = Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
 
     private final Cluster cluster;
-    private final List<EventConsumer<?>> consumers;
-    private final EventStore store;
-    private final EntityClient client;
-    private final Map<String, EntityType<?, ?>> types;
-    /** Separate for each consumer: one whose system does not respond must not delay the others. */
-    private final Map<String, ExecutorService> deliveries = new HashMap<>();
+    private final WorkerThread.Shared shared;
+    private final Map<String, WorkerThread> running = new HashMap<>();
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(threads("parvi-consumer"));
-    private final Map<String, ConsumerWorker> running = new HashMap<>();
+    /** The number of workers on this node, by consumer. */
+    private final Map<String, Integer> workersHere = new ConcurrentHashMap<>();
+
     private final PeriodicTask assigning;
     private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
-    private Consumers(
-            Cluster cluster,
-            List<EventConsumer<?>> consumers,
-            EventStore store,
-            EntityClient client,
-            List<EntityType<?, ?>> types) {
+    private Consumers(Cluster cluster, WorkerThread.Shared shared) {
         this.cluster = cluster;
-        this.consumers = consumers;
-        this.store = store;
-        this.client = client;
-        this.types = types.stream().collect(Collectors.toMap(EntityType::name, Function.identity()));
+        this.shared = shared;
         this.assigning = PeriodicTask.every(ASSIGNED_EVERY, "parvi-consumer-assignment", this::assign, LOG);
     }
 
@@ -87,6 +75,9 @@ public final class Consumers {
                         ServiceLoader.load(EventConsumer.class, loader).spliterator(), false))
                 .filter(consumer -> types.contains(consumer.type()))
                 .forEach(consumer -> {
+                    if (consumer.name().startsWith("."))
+                        throw new IllegalArgumentException("The name of the consumer \"" + consumer.name()
+                                + "\" starts with a dot, which is reserved for Parvi");
                     var other = found.putIfAbsent(consumer.name(), consumer);
                     if (other != null && other.getClass() != consumer.getClass())
                         throw new IllegalArgumentException("Two consumers are called \"" + consumer.name() + "\": "
@@ -96,36 +87,75 @@ public final class Consumers {
         return List.copyOf(found.values());
     }
 
-    /** Returns the cluster role by which a node announces that it can run a consumer. */
-    public static String role(EventConsumer<?> consumer) {
-        return "consumer-" + consumer.name();
+    /** Returns the cluster roles by which a node announces that it can run these consumers, and the purgers of these types. */
+    public static List<String> roles(List<EventConsumer<?>> consumers, List<EntityType<?, ?>> types) {
+        return Stream.concat(
+                        consumers.stream().map(EventConsumer::name),
+                        deletable(types).map(Purger::nameOf))
+                .map(Consumers::role)
+                .toList();
+    }
+
+    private static String role(String consumer) {
+        return "consumer-" + consumer;
+    }
+
+    /** Returns these consumers, and the built-in ones that purge deleted entities of these types. */
+    public static List<EventConsumer<?>> withPurgers(
+            List<EventConsumer<?>> consumers, List<EntityType<?, ?>> types, EventStore store) {
+        var all = new ArrayList<>(consumers);
+        deletable(types).forEach(type -> all.add(new Purger<>(type, new StoreAdapter(store))));
+        return all;
+    }
+
+    private static Stream<EntityType<?, ?>> deletable(List<EntityType<?, ?>> types) {
+        return types.stream().filter(type -> type.deletion().isPresent());
+    }
+
+    /** Returns the names of those consumers of a type that are not built in. */
+    static List<String> namesOf(EntityType<?, ?> type, List<EventConsumer<?>> consumers) {
+        return consumers.stream()
+                .filter(consumer -> consumer.type().name().equals(type.name()) && !(consumer instanceof Purger))
+                .map(EventConsumer::name)
+                .toList();
     }
 
     /**
      * Starts the workers of this node, now and whenever it gets others.
      *
      * @param types the entity types that can get scheduled commands
+     * @param idBytesMax the limit for the ids in commands
      */
     public static Consumers start(
             Cluster cluster,
             List<EventConsumer<?>> consumers,
             EventStore store,
             EntityClient client,
-            List<EntityType<?, ?>> types) {
-        return new Consumers(cluster, consumers, store, client, types);
+            List<EntityType<?, ?>> types,
+            int idBytesMax) {
+        var byName = new HashMap<String, EntityType<?, ?>>();
+        types.forEach(type -> byName.put(type.name(), type));
+        var threads = Executors.newCachedThreadPool(threads("parvi-consumer"));
+        return new Consumers(
+                cluster,
+                new WorkerThread.Shared(new StoreAdapter(store), client, byName, consumers, idBytesMax, threads));
     }
 
     private synchronized void assign() {
-        for (var consumer : consumers) {
-            var nodes = nodes(role(consumer));
-            for (var n = 0; n < WORKERS; n++) {
+        var self = cluster.selfMember().uniqueAddress().toString();
+        for (var consumer : shared.consumers()) {
+            var nodes = nodes(role(consumer.name()));
+            var here = IntStream.range(0, DeliveryStore.WORKERS)
+                    .filter(number -> Assignment.nodeOf(consumer.name() + "/" + number, nodes)
+                            .equals(Optional.of(self)))
+                    .boxed()
+                    .toList();
+            workersHere.put(consumer.name(), Math.max(1, here.size()));
+            for (var n = 0; n < DeliveryStore.WORKERS; n++) {
                 var number = n;
                 var worker = consumer.name() + "/" + n;
-                var isHere = Assignment.nodeOf(worker, nodes)
-                        .filter(cluster.selfMember().uniqueAddress().toString()::equals)
-                        .isPresent();
-                if (isHere) running.computeIfAbsent(worker, name -> begin(consumer, number));
-                else Optional.ofNullable(running.remove(worker)).ifPresent(ConsumerWorker::stop);
+                if (here.contains(n)) running.computeIfAbsent(worker, name -> begin(consumer, number));
+                else Optional.ofNullable(running.remove(worker)).ifPresent(WorkerThread::stop);
             }
         }
     }
@@ -138,40 +168,18 @@ public final class Consumers {
         return nodes;
     }
 
-    /** Returns the slices of each worker of a consumer. They must never change, because positions are stored for them. */
-    static List<Slices> workers() {
-        return IntStream.range(0, WORKERS)
-                .mapToObj(n -> new Slices(n * SLICES_EACH, (n + 1) * SLICES_EACH - 1))
-                .toList();
-    }
-
-    private ConsumerWorker begin(EventConsumer<?> consumer, int number) {
-        var slices = workers().get(number);
-        var metrics = ConsumerMetrics.of(consumer.name(), slices.first() + "-" + slices.last());
-        var positions = new PositionLog(store, consumer.name(), slices);
-        var timers = new TimerSender(positions.entity(), store.timers(), client, types::get, metrics, threads);
-        var worker = new ConsumerWorker(
-                new Deliverer(consumer, client, positions, metrics, deliveries(consumer), threads),
-                slices,
-                store,
-                timers);
-        ended = CompletableFuture.allOf(
-                ended, CompletableFuture.runAsync(worker, threads), CompletableFuture.runAsync(timers, threads));
-        return worker;
-    }
-
-    private ExecutorService deliveries(EventConsumer<?> consumer) {
-        return deliveries.computeIfAbsent(consumer.name(), name -> {
-            var pool = new ThreadPoolExecutor(
-                    DELIVERIES_MAX,
-                    DELIVERIES_MAX,
-                    10,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    threads("parvi-delivery"));
-            pool.allowCoreThreadTimeOut(true);
-            return pool;
+    private WorkerThread begin(EventConsumer<?> consumer, int number) {
+        var worker = new WorkerThread(
+                shared, consumer, number, () -> DELIVERIES_MAX / workersHere.getOrDefault(consumer.name(), 1));
+        var run = CompletableFuture.runAsync(worker, shared.threads()).whenComplete((done, failure) -> {
+            if (failure != null)
+                LOG.error(
+                        "A worker of the consumer {} has ended, and runs again only after a restart",
+                        consumer.name(),
+                        failure);
         });
+        ended = CompletableFuture.allOf(ended, run);
+        return worker;
     }
 
     /**
@@ -180,11 +188,10 @@ public final class Consumers {
      */
     public synchronized CompletableFuture<Void> stop() {
         assigning.close();
-        running.values().forEach(ConsumerWorker::stop);
+        running.values().forEach(WorkerThread::stop);
         running.clear();
         return ended.copy().orTimeout(END_MAX.toMillis(), TimeUnit.MILLISECONDS).handle((done, late) -> {
-            deliveries.values().forEach(ExecutorService::shutdownNow);
-            threads.shutdownNow();
+            shared.threads().shutdownNow();
             return done;
         });
     }

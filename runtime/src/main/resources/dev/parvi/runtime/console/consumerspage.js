@@ -20,11 +20,14 @@ export function ConsumersPage({ settings }) {
         caption="Consumers"
         heads=${["consumer", "events of", "oldest waiting event", ["entities held back", "number"]]}
         empty="No entity type has a consumer."
-        rows=${consumers.map(({ name, entityType, waitingSince, held }) => ({
+        rows=${consumers.map(({ name, entityType, waitingSince, held, stopped }) => ({
           key: name,
-          cells: [name, html`<a href="#/entities/${entityType}">${entityType}</a>`, waitingSince ? ago(waitingSince) : "none", count(held.length)],
+          cells: [name, html`<a href="#/entities/${entityType}">${entityType}</a>`, stopped ? "stopped" : waitingSince ? ago(waitingSince) : "none", count(held.length)],
         }))}
       />
+      ${consumers
+        .filter(({ stopped }) => stopped)
+        .map(({ name, stopped }) => html`<p key=${name} role="alert">The consumer ${name} is stopped: ${stopped}. Continue with <code>parvi consumers ${name} --reset first|end</code>.</p>`)}
       <h2>Events that failed</h2>
       <p class="help">Later events of the same entity wait. Each event is repeated with growing pauses for a day.</p>
       <${Table}

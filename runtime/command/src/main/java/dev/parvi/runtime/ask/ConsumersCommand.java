@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "An event that fails delays the later events of its entity. It is retried for a day with increasingly",
-            "long pauses, and then waits for --retry or --skip.",
+            "long pauses, and then waits for --retry or --skip. --force continues a delivery that differs from an",
+            "earlier one, or a purge that waits for a consumer. A consumer that is stopped waits for --reset.",
             "",
             "Examples:",
             "  parvi consumers",
@@ -35,6 +36,11 @@ import picocli.CommandLine.Parameters;
         })
 public final class ConsumersCommand implements Callable<Integer> {
     private static final String ROW = "%-32s  %-20s  %12s  %6s%n";
+    private static final String RISK_OF_FIRST = """
+            The consumer continues with the first event.
+            Its own code, such as a mail, runs again. Its commands get their stored outcomes.
+            Releases that did not store rejections and replies without events have left no outcome for such
+            commands: these are decided again, on today's state, and may take effect now.""";
     private static final String HELD = "  %-40s  %9s  %8s  %-12s  %s%n";
 
     @Parameters(paramLabel = "CONSUMER", arity = "0..1", description = "Only this consumer.")
@@ -86,8 +92,13 @@ public final class ConsumersCommand implements Callable<Integer> {
                 ROW,
                 consumer.getName(),
                 consumer.getEntityType(),
-                consumer.hasWaitingSince() ? TextFormats.age(consumer.getWaitingSince(), now) : "0 s",
+                !consumer.getStopped().isEmpty()
+                        ? "stopped"
+                        : consumer.hasWaitingSince() ? TextFormats.age(consumer.getWaitingSince(), now) : "0 s",
                 TextFormats.count(consumer.getHeldCount()));
+        if (!consumer.getStopped().isEmpty())
+            out.println("  Stopped: " + consumer.getStopped().replaceAll("\\p{Cntrl}+", " ")
+                    + ". Continue with: parvi consumers " + consumer.getName() + " --reset first|end");
         if (consumer.getHeldCount() > 0)
             out.printf(Locale.ROOT, HELD, "ENTITY", "REVISION", "ATTEMPTS", "NEXT", "FAILURE");
         consumer.getHeldList().forEach(held -> print(held, out));
@@ -113,9 +124,17 @@ public final class ConsumersCommand implements Callable<Integer> {
         private @Nullable String skip;
 
         @Option(
+                names = "--force",
+                paramLabel = "ENTITY",
+                description =
+                        "Send the commands of this entity's event that differ from earlier ones, or purge it now.")
+        private @Nullable String force;
+
+        @Option(
                 names = "--reset",
                 paramLabel = "POSITION",
-                description = "Start again with the first event, or skip all existing events: first or end.")
+                description =
+                        "first: deliver all events again; commands that an earlier release has rejected may then take effect. end: skip all existing events.")
         private @Nullable String reset;
 
         /** Returns the response of the node. */
@@ -124,23 +143,30 @@ public final class ConsumersCommand implements Callable<Integer> {
             if (reset != null) return node.post(url, "/consumers/reset/" + name, reset);
             if (retry != null)
                 return node.post(url, "/consumers/retry/" + name + ManagementClient.entityPath(retry), "");
-            var path = ManagementClient.entityPath(String.valueOf(skip));
-            return node.post(url, "/consumers/skip/" + name + path + "?revision=" + failed(known), "");
+            var path = name + ManagementClient.entityPath(entity());
+            return node.post(
+                    url,
+                    (skip != null ? "/consumers/skip/" : "/consumers/force/") + path + "?revision=" + failed(known),
+                    "");
+        }
+
+        private String entity() {
+            return retry != null ? retry : skip != null ? skip : String.valueOf(force);
         }
 
         /** Returns the revision of the event that failed, or 1 for the node to refuse if there is none. */
         private long failed(ConsumersView known) {
             return known.getConsumersList().stream()
                     .flatMap(consumer -> consumer.getHeldList().stream())
-                    .filter(held -> held.getEntity().equals(skip))
+                    .filter(held -> held.getEntity().equals(entity()))
                     .mapToLong(HeldView::getRevision)
                     .findFirst()
                     .orElse(1);
         }
 
         private String result() {
-            if (reset == null) return "The consumer continues with " + (retry == null ? skip : retry) + ".";
-            return "The consumer continues with the " + (reset.equals("end") ? "next" : "first") + " event.";
+            if (reset == null) return "The consumer continues with " + entity() + ".";
+            return reset.equals("end") ? "The consumer continues with the next event." : RISK_OF_FIRST;
         }
     }
 }

@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.delivery.Schedule.Change;
+import dev.parvi.entity.delivery.Schedule.Timer;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Append;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.StoreSettings;
 import dev.parvi.persistence.StoredEvents;
-import dev.parvi.persistence.TimerStore.Change;
-import dev.parvi.persistence.TimerStore.Timer;
 import dev.parvi.persistence.schema.ConsumerCheck;
 import dev.parvi.persistence.schema.RpcCheck;
 import dev.parvi.persistence.schema.SchemaCheck.Problem;

@@ -92,6 +92,50 @@ class ConsumerIT {
     }
 
     @Test
+    void the_events_of_deleted_entities_have_their_effects_although_the_node_is_killed() throws InterruptedException {
+        deleteAndKill();
+    }
+
+    @Tag("long")
+    @Test
+    void the_events_of_deleted_entities_have_their_effects_on_postgres_too() throws InterruptedException {
+        onPostgres(this::deleteAndKill);
+    }
+
+    @Tag("long")
+    @Test
+    void the_events_of_deleted_entities_have_their_effects_on_cassandra_too() throws InterruptedException {
+        onCassandra(this::deleteAndKill);
+    }
+
+    private void deleteAndKill(String... options) throws InterruptedException {
+        try (var first = RunningNode.start(folder, options)) {
+            var node = RunningNode.awaitReady(folder, first);
+            for (var n = 0; n < EVENTS; n++) {
+                var id = "source" + n / 4;
+                add(node, id, "copy to copies");
+                if (n % 4 == 3)
+                    await().atMost(SOON)
+                            .pollDelay(Duration.ZERO)
+                            .until(
+                                    () -> RunningNode.ask("DELETE", node.http() + "/counter/" + id, "")
+                                            .statusCode(),
+                                    status -> status == 204 || status == 410);
+            }
+            first.killHard();
+        }
+        try (var second = RunningNode.start(folder, options)) {
+            var node = RunningNode.awaitReady(folder, second);
+            awaitCopies(node);
+            await().atMost(SOON)
+                    .until(
+                            () -> node.ask("/counter/events?limit=1000").body(),
+                            feed -> feed.contains("deleted")
+                                    && !feed.matches("(?s).*\"id\":\"source[^}]*\"method\":\"Add\".*"));
+        }
+    }
+
+    @Test
     void scheduled_commands_take_effect_once_although_all_nodes_were_killed() throws InterruptedException {
         scheduleAndKill();
     }

@@ -57,23 +57,46 @@ class DeletionIT {
             assertThat(deletion(node, "a", "end").statusCode()).isEqualTo(204);
             child.killHard();
         }
-        requireOnlyTombstone("data", "counter/a");
         try (var child = RunningNode.start(folder, SNAPSHOT_OFTEN)) {
             var node = RunningNode.awaitReady(folder, child);
             requireDeleted(node, "a");
             assertThat(node.get("b")).contains("\"" + EVENTS + "\"");
+            awaitPurge("counter/a");
         }
     }
 
     @Test
-    void lists_histories_feeds_and_outcomes_reflect_the_deletion() {
+    void clients_see_a_deletion_at_once_although_a_failed_event_delays_the_purge() {
         try (var child = RunningNode.start(folder, SNAPSHOT_OFTEN)) {
             var node = RunningNode.awaitReady(folder, child);
+            RunningNode.ask(
+                    "POST",
+                    node.http() + "/counter/once/add",
+                    "{\"amount\": 1, \"note\": \"copy to \"}",
+                    "Idempotency-Key",
+                    "failing");
+            assertThat(deletion(node, "once", "end").statusCode()).isEqualTo(204);
+            await().atMost(SOON)
+                    .until(
+                            () -> node.management("GET", "/consumers")
+                                    .body()
+                                    .contains(
+                                            "the purge waits for the consumer copying-consumer, which has not handled revision 1 of counter/once"));
+
+            assertThat(node.ask("/counter").body()).isEqualTo("{\"entities\":[]}");
+            assertThat(node.ask("/counter/once/events").body())
+                    .contains("\"deleted\":true")
+                    .doesNotContain("added");
+            assertThat(node.ask("/counter/once/commands/failing").statusCode()).isEqualTo(404);
+            assertThat(node.ask("/counter/events").body()).contains("added");
+            assertThat(parvi("consumers", ".purge-counter", "--force", "counter/once", "--node", node.management()))
+                    .isZero();
+            await().atMost(SOON).until(() -> !node.ask("/counter/events").body().contains("added"));
+
             add(node, "a");
             add(node, "b");
-            node.add("once", 1);
             assertThat(deletion(node, "a", "end").statusCode()).isEqualTo(204);
-            assertThat(deletion(node, "once", "end").statusCode()).isEqualTo(204);
+            awaitPurge("counter/a");
 
             assertThat(node.ask("/counter").body()).isEqualTo("{\"entities\":[{\"id\":\"b\",\"revision\":\"7\"}]}");
             assertThat(node.ask("/counter/a/events").body())
@@ -112,10 +135,8 @@ class DeletionIT {
                 assertThat(node.add(cut.name(), 5, "key-1").statusCode()).isEqualTo(410);
                 requireDeleted(node, cut.name());
             }
-            // Everything is removed now, because the response to the retry waits for that.
-            child.killHard();
+            for (var cut : Cut.values()) awaitPurge("counter/" + cut);
         }
-        for (var cut : Cut.values()) requireOnlyTombstone("data", "counter/" + cut);
     }
 
     /** The snapshot is saved concurrently with the response to the last command. */
@@ -162,6 +183,7 @@ class DeletionIT {
             var before = folder.resolve("before.parvi").toString();
             assertThat(parvi("export", before, "--store", store("data"))).isZero();
             assertThat(deletion(node, "a", "end").statusCode()).isEqualTo(204);
+            awaitPurge("counter/a");
             var after = folder.resolve("after.parvi").toString();
             assertThat(parvi("export", after, "--store", store("data"))).isZero();
             child.killHard();
@@ -206,6 +228,13 @@ class DeletionIT {
         assertThat(deletion(node, id, "another").statusCode()).isEqualTo(410);
         assertThat(node.ask("/counter/" + id).statusCode()).isEqualTo(410);
         assertThat(node.add(id, 1, "key-1").statusCode()).isEqualTo(410);
+    }
+
+    /** The counter has a consumer, so its events are removed after the response. */
+    private void awaitPurge(String entity) {
+        await().atMost(SOON)
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> requireOnlyTombstone("data", entity));
     }
 
     private void requireOnlyTombstone(String data, String entity) {

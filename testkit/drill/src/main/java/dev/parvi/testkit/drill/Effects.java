@@ -1,9 +1,15 @@
 package dev.parvi.testkit.drill;
 
 import com.google.protobuf.Message;
+import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
+import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.delivery.DeliveryContext;
+import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
@@ -19,7 +25,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -32,6 +41,8 @@ import java.util.function.Predicate;
  * violation. The requests are then known, so that {@link dev.parvi.testkit.history.Judge} can repeat them as well.
  */
 final class Effects implements Checker {
+    private static final int WAIT_SECONDS = 10;
+
     private final ScheduledEffects scheduled;
     private final Map<String, Stored> byKey = new HashMap<>();
     private final Map<String, Message> requests = new ConcurrentHashMap<>();
@@ -93,33 +104,49 @@ final class Effects implements Checker {
     }
 
     private void deliver(EventConsumer<?> consumer, String entity, long revision, EventRecord event) {
-        var message = StoredEvents.message(consumer.type(), event);
-        if (message == null) return;
-        var delivery = new Redelivery(this, consumer, entity, revision, event);
+        if (StoredEvents.message(consumer.type(), event) == null) return;
+        var hasAsked = new AtomicBoolean();
+        EntityClient stored = command -> {
+            if (command.method().isQuery()) hasAsked.set(true);
+            return CompletableFuture.completedFuture(outcomeOf(command));
+        };
+        var delivery =
+                new DeliveryContext(consumer, new Logs.Entry(entity, revision, event), stored, Integer.MAX_VALUE);
         try {
-            consumer.deliver(message, delivery);
-            delivery.join();
+            delivery.deliver();
+            delivery.end().get(WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (Exception failure) {
-            if (!delivery.isUnclear())
+            if (!hasAsked.get())
                 violations.add(
                         consumer.name() + " has not completed " + entity + " revision " + revision + ": " + failure);
         }
         events++;
-        scheduled.change(consumer.name(), delivery.changes());
-        if (!delivery.isUnclear()) return;
+        for (var change : delivery.timers()) if (!change.isCancellation()) add(delivery.commandOf(change));
+        scheduled.change(consumer.name(), delivery.timers());
+        if (!hasAsked.get()) return;
         scheduled.forget(consumer.name(), entity);
         unclear.add(delivery.key() + "/");
     }
 
-    /** Records a command that is or will be sent by a consumer, and returns it. */
-    EntityCommand add(EntityCommand command) {
+    /** Records a command that is or will be sent by a consumer. */
+    private void add(EntityCommand command) {
         requests.put(command.idempotencyKey(), command.request());
-        return command;
     }
 
-    /** Returns the stored outcome of a command that a consumer sends. */
-    Optional<OutcomeRecord> outcomeOf(EntityCommand command) {
-        return Optional.ofNullable(byKey.get(command.idempotencyKey())).map(Stored::outcome);
+    /** Returns the stored outcome of a command that a consumer sends. The earlier answer to a query is not known. */
+    private CommandOutcome outcomeOf(EntityCommand command) {
+        if (command.method().isQuery()) return new NotServing("queries are not answered again");
+        add(command);
+        var stored = byKey.get(command.idempotencyKey());
+        if (stored == null)
+            return Rejection.of(
+                    Rejection.Code.FAILED_PRECONDITION,
+                    command.entity() + " has not stored " + command.method().name());
+        var reply =
+                StoredEvents.parsed(command.method().reply(), stored.outcome().getReply());
+        return reply == null
+                ? new NotServing("the stored reply is not readable")
+                : new CommandOutcome.Completed(stored.revision(), reply, true);
     }
 
     private void findOthers() {

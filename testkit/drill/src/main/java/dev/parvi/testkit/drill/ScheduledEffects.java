@@ -1,7 +1,7 @@
 package dev.parvi.testkit.drill;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.parvi.persistence.TimerStore.Change;
+import dev.parvi.entity.delivery.Schedule.Change;
 import dev.parvi.protobuf.CommandEnvelope;
 import java.time.Duration;
 import java.time.Instant;

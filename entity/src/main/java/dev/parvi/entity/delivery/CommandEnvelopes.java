@@ -1,9 +1,10 @@
-package dev.parvi.sharding;
+package dev.parvi.entity.delivery;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.MessageBytes;
+import dev.parvi.entity.Origin;
 import dev.parvi.protobuf.CommandEnvelope;
 import java.time.Instant;
 import java.util.function.Function;
@@ -27,6 +28,8 @@ public final class CommandEnvelopes {
                 .setNotBeforeMillis(command.notBefore().toEpochMilli());
         if (command.expectedRevision() != EntityCommand.ANY_REVISION)
             envelope.setExpectedRevision(command.expectedRevision());
+        if (!command.origin().equals(Origin.UNKNOWN))
+            envelope.setOrigin(command.origin().name());
         return envelope.build();
     }
 
@@ -54,7 +57,10 @@ public final class CommandEnvelopes {
                     Instant.ofEpochMilli(envelope.getDeadlineMillis()),
                     envelope.getPrincipal(),
                     envelope.getTrace(),
-                    Instant.ofEpochMilli(envelope.getNotBeforeMillis()));
+                    Instant.ofEpochMilli(envelope.getNotBeforeMillis()),
+                    envelope.hasOrigin()
+                            ? new Origin(envelope.getOrigin())
+                            : Origin.ofEarlierRelease(envelope.getIdempotencyKey()));
         } catch (InvalidProtocolBufferException damaged) {
             throw unreadable("the request is not a "
                     + method.request().getDescriptorForType().getFullName());

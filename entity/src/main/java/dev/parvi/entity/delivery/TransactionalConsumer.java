@@ -1,4 +1,4 @@
-package dev.parvi.runtime.consumers;
+package dev.parvi.entity.delivery;
 
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.protobuf.HeldEntity;

@@ -1,0 +1,62 @@
+package dev.parvi.entity;
+
+import dev.parvi.protobuf.OutcomeRecord;
+import java.util.regex.Pattern;
+
+/**
+ * The sender of a command. Clients have other idempotency keys than consumers, timers and connectors, even if the texts are the same.
+ *
+ * @param name empty for a client, and {@link EventContext#key} for the commands that follow from an event
+ */
+public record Origin(String name) {
+    public static final Origin CLIENT = new Origin("");
+
+    /** The origin of a command that a node of an earlier release has sent. It finds the outcomes of all origins. */
+    public static final Origin UNKNOWN = new Origin("?");
+
+    /** Names of consumers do not start with it. */
+    private static final String CONNECTOR = ".";
+
+    private static final Pattern SENT = Pattern.compile("([^/]+/\\d+/[^/]+/[^/]+)/\\d+/[^/]+/[^/]+");
+    private static final Pattern SCHEDULED = Pattern.compile("([^/]+/\\d+)@\\d+(/[^/]+/[^/]+)/[#=].*", Pattern.DOTALL);
+    private static final Pattern RECEIVED = Pattern.compile("(kafka/[^/]+/\\d+/\\d+/-?\\d+)(/\\d+)?");
+
+    /**
+     * Returns the origin of the commands that a consumer sends or schedules because of an event.
+     *
+     * @param entity the id with the type
+     */
+    public static Origin ofEvent(String consumer, long revision, String entity) {
+        return new Origin(consumer + "/" + revision + "/" + entity);
+    }
+
+    /** Returns the origin of the commands that follow from a record of another system. */
+    public static Origin ofRecord(String record) {
+        return new Origin(CONNECTOR + record);
+    }
+
+    /** Returns the origin of a command of an earlier release, as far as the form of its key shows it. */
+    public static Origin ofEarlierRelease(String key) {
+        var sent = SENT.matcher(key);
+        if (sent.matches()) return new Origin(sent.group(1));
+        var scheduled = SCHEDULED.matcher(key);
+        if (scheduled.matches()) return new Origin(scheduled.group(1) + scheduled.group(2));
+        var received = RECEIVED.matcher(key);
+        return received.matches() ? ofRecord(received.group(1)) : UNKNOWN;
+    }
+
+    /** Returns whether receivers store every outcome of this origin's commands, also those without events. */
+    public boolean hasFinalOutcomes() {
+        return !name.isEmpty() && !equals(UNKNOWN);
+    }
+
+    /** Returns whether the commands follow from a record of another system. */
+    public boolean isConnector() {
+        return name.startsWith(CONNECTOR);
+    }
+
+    /** Returns whether a command of this origin with the key of this outcome gets it. */
+    public boolean finds(OutcomeRecord outcome) {
+        return !outcome.hasOrigin() || name.isEmpty() == outcome.getOrigin().isEmpty() || equals(UNKNOWN);
+    }
+}

@@ -1,0 +1,81 @@
+package dev.parvi.entity;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.StoredRejection;
+import java.time.Instant;
+
+/** Converts outcomes to their stored form and back. Used by Parvi; not for applications. */
+public final class OutcomeRecords {
+    /** The revision in an outcome whose reply was removed with its deleted entity. The reply is empty then. */
+    public static final long REPLY_ERASED = -1;
+
+    private OutcomeRecords() {}
+
+    /** Returns the record of a completed command. */
+    public static OutcomeRecord of(EntityCommand command, Message reply, long revision, Instant now) {
+        return begin(command, revision, now).setReply(reply.toByteString()).build();
+    }
+
+    /** Returns the record of a rejected command. */
+    public static OutcomeRecord of(EntityCommand command, Rejection rejection, long revision, Instant now) {
+        return begin(command, revision, now)
+                .setRejection(StoredRejection.newBuilder()
+                        .setCode(rejection.code().name())
+                        .setField(rejection.field())
+                        .setMessage(rejection.message()))
+                .build();
+    }
+
+    private static OutcomeRecord.Builder begin(EntityCommand command, long revision, Instant now) {
+        var record = OutcomeRecord.newBuilder()
+                .setIdempotencyKey(command.idempotencyKey())
+                .setMethod(command.method().name())
+                .setRequestDigest(digest(command.request()))
+                .setRevision(revision)
+                .setTimeMillis(now.toEpochMilli())
+                .setRetried(!command.keyIsFresh() && KeySpelling.isGenerated(command.idempotencyKey()));
+        return command.origin().equals(Origin.UNKNOWN)
+                ? record
+                : record.setOrigin(command.origin().name());
+    }
+
+    /** Returns the digest by which requests are compared. */
+    public static ByteString digest(Message request) {
+        return RequestDigest.of(request);
+    }
+
+    /** Returns the record without anything that a request or the state of the entity has determined, except the kind of outcome. */
+    public static OutcomeRecord erased(OutcomeRecord known) {
+        var erased = known.toBuilder()
+                .clearRequestDigest()
+                .clearReply()
+                .setReplyErased(known.getReplyErased() || !known.getReply().isEmpty());
+        if (known.hasRejection())
+            erased.getRejectionBuilder().setMessage("the reason was removed with the deleted entity");
+        return erased.build();
+    }
+
+    /** Returns the outcome that a command gets from the record with its key. */
+    static CommandOutcome read(EntityCommand command, OutcomeRecord known) {
+        var digest = known.getRequestDigest();
+        if (!known.getMethod().equals(command.method().name())
+                || !digest.isEmpty() && !digest.equals(digest(command.request())))
+            return Rejection.of(
+                    Rejection.Code.KEY_REUSED,
+                    "this idempotency key belongs to an earlier " + known.getMethod() + " with another method or body");
+        try {
+            var rejected = known.getRejection();
+            if (known.hasRejection())
+                return Rejection.ofField(
+                        Rejection.Code.valueOf(rejected.getCode()), rejected.getField(), rejected.getMessage());
+            var reply = MessageBytes.parse(command.method().reply(), known.getReply());
+            return new CommandOutcome.Completed(
+                    known.getReplyErased() ? REPLY_ERASED : known.getRevision(), reply, true);
+        } catch (InvalidProtocolBufferException | IllegalArgumentException damaged) {
+            return Rejection.causedBy(damaged, Rejection.Code.ENTITY_FAILED, "the stored outcome cannot be read");
+        }
+    }
+}

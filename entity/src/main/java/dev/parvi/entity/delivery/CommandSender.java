@@ -1,0 +1,272 @@
+package dev.parvi.entity.delivery;
+
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.outcomes.RetryPolicy;
+import dev.parvi.protobuf.PlannedStep;
+import dev.parvi.protobuf.RefusedCommand;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the commands of one delivery until they have outcomes, and ends the delivery before the first one that differs from an earlier delivery.
+ * Commands for the same entity are sent one after the other: if the receiver finds that one differs, the later ones have other numbers than before.
+ *
+ * <p>{@link #ask} is thread-safe. The other methods belong to the worker.
+ */
+final class CommandSender implements EntityClient {
+    /** How long a new command waits for the consumer's code to repeat the earlier ones, which it may send in another order. */
+    private static final Duration REORDERING_MAX = Duration.ofSeconds(10);
+
+    private final WorkerHost host;
+    private final DeliveryContext context;
+    private final StepLog steps;
+    private final Map<String, RefusedCommand> earlierRejections;
+    private final Queue<Command> arrived = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> reports = new ConcurrentLinkedQueue<>();
+    private final Map<String, ArrayDeque<Command>> byReceiver = new LinkedHashMap<>();
+
+    /** The keys that commands of this delivery have their outcomes from. */
+    private final Set<String> taken = new HashSet<>();
+
+    /** A deleted entity whose reply the consumer did not get, or an empty string. */
+    private String erased = "";
+
+    private String lastProblem = "";
+    private long differsAt = Tick.NEVER;
+    private boolean isStalled;
+
+    /** @param earlierRejections by key, those that an earlier release has stored in the position */
+    CommandSender(
+            WorkerHost host,
+            EventConsumer<?> consumer,
+            Logs.Entry event,
+            Map<String, RefusedCommand> earlierRejections) {
+        this.host = host;
+        this.context = new DeliveryContext(consumer, event, this, host.idBytesMax());
+        this.steps = new StepLog(host, consumer.name(), event);
+        this.earlierRejections = earlierRejections;
+    }
+
+    DeliveryContext context() {
+        return context;
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
+        var added = new Command(command);
+        arrived.add(added);
+        host.wake();
+        return added.answer;
+    }
+
+    /** Reports a rejection when the delivery ends: only then is it known whether the consumer awaits anything. Thread-safe. */
+    void onRejected(EntityCommand command, Rejection rejection) {
+        reports.add(() -> host.observer().onRejected(command, rejection, context.hasAwaited()));
+    }
+
+    /** Returns the uptime of the next call that is needed. Throws if the delivery must fail. */
+    long advance(Tick now) {
+        for (var next = arrived.poll(); next != null; next = arrived.poll())
+            byReceiver
+                    .computeIfAbsent(next.command.entity(), first -> new ArrayDeque<>(1))
+                    .add(next);
+        for (var queue : byReceiver.values()) if (queue.getFirst().isAnswered(now)) queue.removeFirst();
+        byReceiver.values().removeIf(Queue::isEmpty);
+        var next = Tick.NEVER;
+        var unplanned = new ArrayList<Command>();
+        var isSending = false;
+        isStalled = !byReceiver.isEmpty();
+        for (var queue : byReceiver.values()) {
+            var first = queue.getFirst();
+            if (first.attempt == null && first.retryAt <= now.uptime()) start(first, unplanned, now);
+            if (first.attempt == null && first.retryAt > now.uptime()) next = Math.min(next, first.retryAt);
+            isSending |= first.attempt != null || first.attempts > 0;
+            isStalled &= first.attempts > (first.attempt == null ? 0 : 1)
+                    || unplanned.contains(first) && differsAt != Tick.NEVER;
+        }
+        if (unplanned.isEmpty() || plan(unplanned.stream().map(Command::step).toList()) || isSending)
+            differsAt = Tick.NEVER;
+        else if (differsAt == Tick.NEVER) differsAt = now.after(REORDERING_MAX);
+        else if (differsAt <= now.uptime()) throw differs(unplanned.get(0).describe());
+        return Math.min(next, differsAt);
+    }
+
+    private void start(Command next, List<Command> unplanned, Tick now) {
+        if (next.command.method().isQuery()) next.send(now);
+        else if (!steps.isReady()) return;
+        else if (steps.contains(next.numbered().step())) next.send(now);
+        else unplanned.add(next);
+    }
+
+    /** Starts to record new steps. Returns false if they must wait, because they may replace steps of an earlier delivery. */
+    private boolean plan(List<PlannedStep> added) {
+        if (!context.isForced() && (!erased.isEmpty() || !missing().isEmpty())) return false;
+        steps.add(added, context.isForced());
+        return true;
+    }
+
+    /** Returns whether the scheduled commands of the completed delivery are recorded. Throws if they differ from earlier ones. */
+    boolean hasRecordedTimers() {
+        if (!context.isForced() && context.scheduled().steps(List.of()).isEmpty()) return true;
+        if (!steps.isReady()) return false;
+        var added = context.scheduled().steps(steps.recorded()).stream()
+                .filter(step -> !steps.contains(step))
+                .toList();
+        if (!added.isEmpty() && !plan(added)) throw differs(describe(added.get(0)));
+        if (added.isEmpty() && context.isForced()) missing().forEach(context.scheduled()::withdraw);
+        return added.isEmpty();
+    }
+
+    private List<PlannedStep> missing() {
+        return steps.missing(context.scheduled().steps(steps.recorded()));
+    }
+
+    private Withheld differs(String added) {
+        var missing = missing();
+        return new Withheld("the delivery differs from an earlier one: it has " + added
+                + (missing.isEmpty()
+                        ? " after a command to " + erased + ", whose reply was removed with that entity"
+                        : " instead of " + describe(missing.get(0))));
+    }
+
+    private static String describe(PlannedStep step) {
+        return (step.getDigest().isEmpty() ? "a command" : "a scheduled " + step.getMethod()) + " for "
+                + step.getReceiver();
+    }
+
+    /** Returns whether all commands wait for receivers that are not available. */
+    boolean isStalled() {
+        return isStalled;
+    }
+
+    /** Returns why the last attempt got no outcome, or an empty string. */
+    String lastProblem() {
+        return lastProblem;
+    }
+
+    /** Ends the commands without an outcome, after the delivery has ended. */
+    void close(@Nullable Throwable failure) {
+        for (var report = reports.poll(); report != null; report = reports.poll()) report.run();
+        var open = new ArrayList<Command>();
+        byReceiver.values().forEach(open::addAll);
+        for (var next = arrived.poll(); next != null; next = arrived.poll()) open.add(next);
+        byReceiver.clear();
+        if (failure != null && !open.isEmpty())
+            host.run(() -> open.forEach(each -> each.answer.completeExceptionally(failure)));
+    }
+
+    /** A command or query of the consumer. */
+    private final class Command {
+        private final CompletableFuture<CommandOutcome> answer = new CompletableFuture<>();
+        private EntityCommand command;
+        private @Nullable CompletableFuture<CommandOutcome> attempt;
+        private int attempts;
+        private long retryAt;
+
+        /** The number in the key while the command searches for its earlier one; -1 if it keeps its key. */
+        private int tried = -1;
+
+        Command(EntityCommand command) {
+            this.command = command;
+        }
+
+        /**
+         * After an operator has forced the event, a command tries the free numbers in order. The receiver rejects those of other commands. The numbers
+         * with outcomes come before all others, so an unchanged command finds its outcome before it could be executed again.
+         */
+        Command numbered() {
+            var isDerived = command.idempotencyKey().startsWith(context.key() + "/");
+            if (tried < 0 && attempts == 0 && isDerived && (context.isForced() || steps.isRenumbered()))
+                tryNextNumber();
+            return this;
+        }
+
+        private void tryNextNumber() {
+            do tried++;
+            while (taken.contains(context.keyOf(tried, command)));
+            command = command.withKey(context.keyOf(tried, command), false);
+            attempts = 0;
+        }
+
+        PlannedStep step() {
+            var key = command.idempotencyKey();
+            var start = context.key().length();
+            var end = key.length() - command.entity().length();
+            var name = start < end && key.startsWith(context.key()) && key.endsWith(command.entity())
+                    ? key.substring(start, end)
+                    : key;
+            return PlannedStep.newBuilder()
+                    .setReceiver(command.entity())
+                    .setName(name)
+                    .build();
+        }
+
+        String describe() {
+            return "a command " + command.method().name() + " for " + command.entity();
+        }
+
+        void send(Tick now) {
+            attempts++;
+            var earlier = earlierRejections.get(command.idempotencyKey());
+            var deadline = Instant.ofEpochMilli(now.millis()).plus(RetryPolicy.ATTEMPT_MAX);
+            attempt = host.watch(
+                    earlier == null
+                            ? host.client().ask(command.withDeadline(deadline))
+                            : CompletableFuture.completedFuture(Rejection.ofField(
+                                    Rejection.Code.valueOf(earlier.getCode()),
+                                    earlier.getField(),
+                                    earlier.getMessage())));
+        }
+
+        /** Takes the result of an attempt that has ended. Returns whether it is the outcome. */
+        boolean isAnswered(Tick now) {
+            if (attempt == null || !attempt.isDone()) return false;
+            var outcome = attempt.exceptionally(failure -> new OutcomeUnknown(failure.toString()))
+                    .join();
+            attempt = null;
+            var verdict = RetryPolicy.of(command, outcome);
+            if (verdict == RetryPolicy.Verdict.FINAL) onOutcome(outcome);
+            else if (verdict == RetryPolicy.Verdict.FAILED) onFailed((Rejection) outcome);
+            else {
+                lastProblem = describe() + ": " + outcome;
+                retryAt = now.after(RetryPolicy.pause(attempts));
+            }
+            return verdict == RetryPolicy.Verdict.FINAL;
+        }
+
+        private void onOutcome(CommandOutcome outcome) {
+            taken.add(command.idempotencyKey());
+            steps.onRepeated(step());
+            if (outcome instanceof Rejection rejection && !command.method().isQuery()) onRejected(command, rejection);
+            if (outcome instanceof CommandOutcome.Completed completed
+                    && completed.revision() == OutcomeRecords.REPLY_ERASED) erased = command.entity();
+            host.run(() -> answer.complete(outcome));
+        }
+
+        private void onFailed(Rejection rejection) {
+            if (rejection.code() != Rejection.Code.KEY_REUSED) throw rejection;
+            if (tried >= 0) tryNextNumber();
+            else
+                throw new Withheld("the delivery differs from an earlier one: it has " + describe() + ", but "
+                        + rejection.message());
+        }
+    }
+}

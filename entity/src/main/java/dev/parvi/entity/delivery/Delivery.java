@@ -1,0 +1,97 @@
+package dev.parvi.entity.delivery;
+
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.protobuf.RefusedCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt to deliver an event. It ends when the consumer's method and everything that it started have ended, or after a time limit. */
+final class Delivery {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final CommandSender sender;
+    private final DeliveryContext context;
+    private final Runnable interrupt;
+    private final long endsAt;
+    private volatile boolean hasReturned;
+    private boolean isLate;
+    private boolean isOver;
+    private @Nullable Throwable failure;
+
+    Delivery(
+            WorkerHost host,
+            EventConsumer<?> consumer,
+            Logs.Entry event,
+            boolean isForced,
+            Map<String, RefusedCommand> earlierRejections,
+            Tick now) {
+        this.sender = new CommandSender(host, consumer, event, earlierRejections);
+        this.context = sender.context();
+        this.endsAt = now.after(TIMEOUT);
+        if (isForced) context.force();
+        host.watch(context.end());
+        this.interrupt = host.run(() -> {
+            try {
+                context.deliver();
+            } catch (Exception | Error thrown) {
+                context.fail(thrown);
+            }
+            hasReturned = true;
+            host.wake();
+        });
+    }
+
+    /** Returns the uptime of the next call that is needed. */
+    long advance(Tick now) {
+        var next = Tick.NEVER;
+        try {
+            if (!isLate && now.uptime() >= endsAt) timeOut();
+            var hasEnded = context.end().isDone();
+            if (!hasEnded) next = sender.advance(now);
+            else if (failure == null) failure = Failures.of(context.end());
+            isOver = hasEnded && hasReturned && failure == null && sender.hasRecordedTimers();
+        } catch (RuntimeException failed) {
+            fail(Failures.cause(failed));
+        }
+        if (failure != null || isOver) sender.close(failure);
+        // The next event of the entity must not start while the consumer's method still runs.
+        isOver |= failure != null && hasReturned;
+        return isLate ? next : Math.min(next, endsAt);
+    }
+
+    private void timeOut() {
+        isLate = true;
+        var what = hasReturned ? "the event was not handled within " : "the consumer's method took more than ";
+        var problem = sender.lastProblem();
+        fail(new TimeoutException(what + TIMEOUT.toSeconds() + " s" + (problem.isEmpty() ? "" : "; " + problem)));
+        if (!hasReturned) interrupt.run();
+    }
+
+    private void fail(Throwable cause) {
+        if (failure == null) failure = cause;
+        context.fail(cause);
+    }
+
+    boolean isOver() {
+        return isOver;
+    }
+
+    /** Returns whether the delivery only waits for receivers that are not available, and so causes no load. */
+    boolean isStalled() {
+        return hasReturned && sender.isStalled();
+    }
+
+    /** Returns why the event must be delivered again, or null if it is handled. */
+    @Nullable
+    Throwable failure() {
+        return failure;
+    }
+
+    List<Schedule.Change> timers() {
+        return context.timers();
+    }
+}

@@ -1,0 +1,51 @@
+package dev.parvi.entity.delivery;
+
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.protobuf.EventRecord;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** What workers need of a store. */
+public interface DeliveryStore extends Logs {
+    /** The number of workers of each consumer. It must never change, because positions are stored for them. */
+    int WORKERS = 4;
+
+    /** Returns the worker, counted from 0, that receives the events of this entity. */
+    int workerOf(String entity);
+
+    /**
+     * Reads the events of a type for one worker. The feed contains every acknowledged event, and those of an entity in order. The latest events of
+     * an entity may appear again. Fails with {@link CursorLost} if the store cannot continue.
+     *
+     * @param cursor empty for the beginning, then {@link Page#next}
+     */
+    CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max);
+
+    /** Returns a cursor from which the feed contains every event that is acknowledged from now on. */
+    CompletableFuture<String> feedEnd();
+
+    Schedule schedule();
+
+    /** Appends an event to the log of the owner, and then changes its timers. Returns false, and changes nothing, if the append is fenced. */
+    CompletableFuture<Boolean> changeTimers(
+            String owner, long expectedHead, EventRecord event, List<Schedule.Change> changes);
+
+    /** Returns the names of the consumers of a type that any release has declared, and that were not removed. */
+    CompletableFuture<List<String>> consumersOf(String entityType);
+
+    /**
+     * A page of the feed.
+     *
+     * @param damaged the events that cannot be read, without their content
+     * @param isLast whether no more events are available now
+     * @param delayMillis how much longer than usual stored events may have been waiting until they are available
+     */
+    record Page(List<Entry> events, List<Entry> damaged, String next, boolean isLast, long delayMillis) {}
+
+    /** A cursor is not from this store, or the data after it no longer exists. */
+    final class CursorLost extends RuntimeException {
+        public CursorLost(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package dev.parvi.entity.delivery;
+
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.RefusedCommand;
+import dev.parvi.protobuf.TimersChanged;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Stores the position of one worker as events of a log of its own. The store rejects the writes of a caller that does not know the last event. Each
+ * call must have ended before the next one.
+ */
+public final class PositionLog {
+    /** The start of the names of these logs. Entity types cannot have such a name. */
+    public static final String PREFIX = ".consumer/";
+
+    private static final int SLICES_EACH = 4;
+    private static final int DELETE_EVERY = 100;
+    private static final int DELETE_AFTER_BYTES = 8 << 20;
+
+    /** Timers are stored in parts of about this size, because stores reject writes that are too large. */
+    private static final long CHANGE_BYTES = 1 << 20;
+
+    private final DeliveryStore store;
+    private final String name;
+    private volatile long head;
+    private volatile long deleted;
+    private volatile long bytesSinceDeletion;
+
+    /** @param worker counted from 0 */
+    public PositionLog(DeliveryStore store, String consumer, int worker) {
+        this.store = store;
+        this.name = PREFIX + consumer + "/" + slicesOf(worker);
+    }
+
+    /** Returns the part of the change feed that a worker reads, such as {@code 0-3}. */
+    public static String slicesOf(int worker) {
+        return worker * SLICES_EACH + "-" + ((worker + 1) * SLICES_EACH - 1);
+    }
+
+    /** Returns the name of the log, which also identifies the owner of the worker's timers. */
+    public String name() {
+        return name;
+    }
+
+    /** Reads the last position for a caller that will write. Returns an empty result if none was ever stored. */
+    CompletableFuture<Optional<ConsumerPosition>> recover() {
+        return store.recover(name).thenCompose(this::read);
+    }
+
+    /** Reads the last position. Returns an empty result if none was ever stored. */
+    public CompletableFuture<Optional<ConsumerPosition>> read() {
+        return store.head(name).thenCompose(this::read);
+    }
+
+    private CompletableFuture<Optional<ConsumerPosition>> read(long stored) {
+        head = stored;
+        return readBack(stored, new ArrayList<>());
+    }
+
+    private CompletableFuture<Optional<ConsumerPosition>> readBack(long revision, List<RefusedCommand> refused) {
+        if (revision == 0) return CompletableFuture.completedFuture(Optional.empty());
+        return store.read(name, revision, revision, 1).thenCompose(found -> {
+            // The worker has stored a later position meanwhile, and deleted this one.
+            if (found.isEmpty())
+                return store.head(name).thenCompose(later -> later > head ? read(later) : missing(revision));
+            var entry = found.get(0);
+            if (entry.has(RefusedCommand.getDefaultInstance()))
+                refused.add(entry.payload(RefusedCommand.getDefaultInstance()));
+            else if (!entry.has(TimersChanged.getDefaultInstance()))
+                return CompletableFuture.completedFuture(
+                        Optional.of(entry.payload(ConsumerPosition.getDefaultInstance()).toBuilder()
+                                .addAllRefused(refused)
+                                .build()));
+            return readBack(revision - 1, refused);
+        });
+    }
+
+    private <T> CompletableFuture<T> missing(long revision) {
+        return CompletableFuture.failedFuture(
+                new IllegalStateException("revision " + revision + " of " + name + " is missing"));
+    }
+
+    /** Returns whether another writer has stored something since the last call. */
+    CompletableFuture<Boolean> isOutdated() {
+        return store.head(name).thenApply(stored -> stored != head);
+    }
+
+    /** Stores a position. Returns false, and stores nothing, if another writer has stored something. */
+    CompletableFuture<Boolean> write(ConsumerPosition position) {
+        return counted(store.append(name, head, List.of(Logs.event(position).build())))
+                .thenCompose(isStored -> {
+                    bytesSinceDeletion += position.getSerializedSize();
+                    if (!isStored || head - deleted <= DELETE_EVERY && bytesSinceDeletion <= DELETE_AFTER_BYTES)
+                        return CompletableFuture.completedFuture(isStored);
+                    deleted = head - 1;
+                    bytesSinceDeletion = 0;
+                    return store.erase(name, deleted).thenApply(done -> true);
+                });
+    }
+
+    /** Changes timers. Returns false, and makes no further changes, if another writer has stored something. */
+    CompletableFuture<Boolean> change(List<Schedule.Change> changes) {
+        if (changes.isEmpty()) return CompletableFuture.completedFuture(true);
+        var count = 0;
+        for (var bytes = 0L; count < changes.size() && bytes < CHANGE_BYTES; count++)
+            bytes += Schedule.Change.sizeBytes(changes.subList(count, count + 1));
+        var rest = changes.subList(count, changes.size());
+        return counted(store.changeTimers(
+                        name,
+                        head,
+                        Logs.event(TimersChanged.getDefaultInstance()).build(),
+                        changes.subList(0, count)))
+                .thenCompose(isStored -> isStored ? change(rest) : CompletableFuture.completedFuture(false));
+    }
+
+    private CompletableFuture<Boolean> counted(CompletableFuture<Boolean> append) {
+        return append.thenApply(isStored -> {
+            if (isStored) head++;
+            return isStored;
+        });
+    }
+}

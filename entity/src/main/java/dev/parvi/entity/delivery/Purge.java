@@ -1,0 +1,152 @@
+package dev.parvi.entity.delivery;
+
+import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.outcomes.OutcomeLog;
+import dev.parvi.protobuf.OutcomeRecord;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to remove the data of a deleted entity. Any step can be repeated.
+ *
+ * <p>Two kinds of consumers must be done first: those that receive the entity's events, and those that have sent it commands and may still need the
+ * replies. The outcomes of these commands remain without their content, because a reset would otherwise turn a completed command into a rejected one.
+ */
+final class Purge {
+    private static final int PAGE = 200;
+    private static final Pattern EVENT = Pattern.compile("([^/]+)/(\\d{1,18})/(([^/]+)/.+)", Pattern.DOTALL);
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private final DeliveryStore store;
+    private final String type;
+    private final String entity;
+    private final long tombstone;
+
+    /** Each step waits for the one before, so the maps need no lock. */
+    private final Map<String, CompletableFuture<Backlog>> backlogs = new HashMap<>();
+
+    private final Map<String, CompletableFuture<List<String>>> consumers = new HashMap<>();
+    private volatile @Nullable OutcomeLog log;
+
+    Purge(DeliveryStore store, String type, String entity, long tombstone) {
+        this.store = store;
+        this.type = type;
+        this.entity = entity;
+        this.tombstone = tombstone;
+    }
+
+    /** Fails with {@link Withheld} if a consumer still needs the data, unless it is forced. */
+    CompletableFuture<Void> run(boolean isForced) {
+        return consumersOf(type)
+                .thenCompose(receivers -> inTurn(
+                                isForced ? List.of() : receivers,
+                                consumer -> require(consumer, type, entity, tombstone))
+                        .thenCompose(handled -> OutcomeLog.read(store, entity))
+                        .thenCompose(read -> {
+                            log = read;
+                            return (isForced ? DONE : outcomes(read, page -> inTurn(page, this::requireSender)))
+                                    .thenCompose(done -> outcomes(read, this::keep))
+                                    .thenCompose(done -> eraseOutcomes(read));
+                        })
+                        .thenCompose(done -> store.erase(entity, tombstone - 1))
+                        .thenCompose(done -> inTurn(receivers, this::eraseSteps)));
+    }
+
+    private CompletableFuture<List<String>> consumersOf(String entityType) {
+        return consumers.computeIfAbsent(entityType, store::consumersOf);
+    }
+
+    private CompletableFuture<Void> require(String consumer, String entityType, String source, long revision) {
+        var worker = store.workerOf(source);
+        return backlogs.computeIfAbsent(
+                        consumer + "/" + worker, first -> Backlog.read(store, consumer, entityType, worker))
+                .thenAccept(backlog -> {
+                    var reason = backlog.waitsFor(source, revision);
+                    if (!reason.isEmpty())
+                        throw new Withheld("the purge waits for the consumer " + consumer + ", which " + reason);
+                });
+    }
+
+    private CompletableFuture<Void> requireSender(Logs.Entry entry) {
+        var event = EVENT.matcher(originOf(entry.event().getOutcome()).name());
+        if (!event.matches()) return DONE;
+        return consumersOf(event.group(4))
+                .thenCompose(declared -> declared.contains(event.group(1))
+                        ? require(event.group(1), event.group(4), event.group(3), Long.parseLong(event.group(2)))
+                        : DONE);
+    }
+
+    private static Origin originOf(OutcomeRecord outcome) {
+        return outcome.hasOrigin()
+                ? new Origin(outcome.getOrigin())
+                : Origin.ofEarlierRelease(outcome.getIdempotencyKey());
+    }
+
+    /** Passes the entries of both logs that have outcomes of consumers' commands, page by page. */
+    private CompletableFuture<Void> outcomes(
+            OutcomeLog read, Function<List<Logs.Entry>, CompletableFuture<Void>> onPage) {
+        return pages(read.name(), 1, read.head(), onPage).thenCompose(done -> pages(entity, 1, tombstone - 1, onPage));
+    }
+
+    private CompletableFuture<Void> pages(
+            String name, long from, long to, Function<List<Logs.Entry>, CompletableFuture<Void>> onPage) {
+        if (from > to) return DONE;
+        return store.read(name, from, to, PAGE).thenCompose(entries -> {
+            if (entries.isEmpty()) return DONE;
+            var outcomes = entries.stream().filter(this::isKept).toList();
+            return onPage.apply(outcomes)
+                    .thenCompose(done ->
+                            pages(name, entries.get(entries.size() - 1).revision() + 1, to, onPage));
+        });
+    }
+
+    private boolean isKept(Logs.Entry entry) {
+        return entry.event().hasOutcome()
+                && (!entry.log().equals(entity)
+                        || originOf(entry.event().getOutcome()).hasFinalOutcomes());
+    }
+
+    private CompletableFuture<Void> keep(List<Logs.Entry> entries) {
+        return entries.isEmpty()
+                ? DONE
+                : append(entries.stream().map(this::erased).toList());
+    }
+
+    /** All commands with the key of an accepted one find it, so it has no origin. */
+    private OutcomeRecord erased(Logs.Entry entry) {
+        var erased = OutcomeRecords.erased(entry.event().getOutcome());
+        return entry.log().equals(entity) ? erased.toBuilder().clearOrigin().build() : erased;
+    }
+
+    private CompletableFuture<Void> append(List<OutcomeRecord> outcomes) {
+        return Objects.requireNonNull(log)
+                .append(tombstone, outcomes, List.of())
+                .thenAccept(after -> log =
+                        after.orElseThrow(() -> new Withheld("the purge was interrupted by a command for " + entity)));
+    }
+
+    /** The last entry of the log must remain. */
+    private CompletableFuture<Void> eraseOutcomes(OutcomeLog read) {
+        if (read.head() == 0) return DONE;
+        return (log == read ? append(List.of()) : DONE).thenCompose(done -> store.erase(read.name(), read.head()));
+    }
+
+    private CompletableFuture<Void> eraseSteps(String consumer) {
+        var name = StepLog.name(consumer, entity);
+        return store.head(name).thenCompose(head -> head == 0 ? DONE : store.erase(name, head));
+    }
+
+    private static <T> CompletableFuture<Void> inTurn(List<T> all, Function<T, CompletableFuture<Void>> step) {
+        var done = DONE;
+        for (var each : all) done = done.thenCompose(before -> step.apply(each));
+        return done;
+    }
+}

@@ -1,0 +1,62 @@
+package dev.parvi.entity.delivery;
+
+import com.google.protobuf.Message;
+import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.EventContext;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.outcomes.OutcomeLog;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The built-in consumer that removes the data of deleted entities of one type. It holds a tombstone, like an event that has failed, until no other
+ * consumer needs the data. So operators see what delays a purge, and can force it.
+ */
+public final class Purger<E extends Message> extends EventConsumer<E> {
+    private final EntityType<?, E> type;
+    private final DeliveryStore store;
+
+    public Purger(EntityType<?, E> type, DeliveryStore store) {
+        this.type = type;
+        this.store = store;
+    }
+
+    /** Returns the name of the purger of a type. Other consumers cannot have it. */
+    public static String nameOf(EntityType<?, ?> type) {
+        return ".purge-" + type.name();
+    }
+
+    /** Returns whether the owner of an entity with a stored tombstone can remove its events at once, because no consumer has to do with it. */
+    public static CompletableFuture<Boolean> isUnused(DeliveryStore store, String entityType, String entity) {
+        return store.consumersOf(entityType)
+                .thenCombine(
+                        store.head(OutcomeLog.PREFIX + entity),
+                        (consumers, outcomes) -> consumers.isEmpty() && outcomes == 0);
+    }
+
+    /** A purger receives only tombstones, so that no other event can hold it up. */
+    static boolean concerns(EventConsumer<?> consumer, Logs.Entry event) {
+        return !(consumer instanceof Purger) || CommandPipeline.isTombstone(event.event());
+    }
+
+    @Override
+    public EntityType<?, E> type() {
+        return type;
+    }
+
+    @Override
+    public String name() {
+        return nameOf(type);
+    }
+
+    @Override
+    protected void accept(E event, EventContext context) {}
+
+    @Override
+    protected void deleted(EventContext context) {
+        var isForced = context instanceof DeliveryContext delivery && delivery.isForced();
+        context.await(
+                new Purge(store, type.name(), type.name() + "/" + context.id(), context.revision()).run(isForced));
+    }
+}

@@ -1,0 +1,213 @@
+package dev.parvi.entity.delivery;
+
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.entity.delivery.Schedule.Change;
+import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.protobuf.PlannedStep;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Gathers the changes of timers during one delivery. Thread-safe. */
+final class ScheduledCommands {
+    private static final int NAME_LENGTH_MAX = 200;
+    private static final char NAMED = '=';
+    private static final String UNNAMED = "#";
+
+    private final String consumer;
+    private final String entity;
+    private final long revision;
+    private final BiFunction<EntityCommand, String, EntityCommand> withKey;
+
+    /** By the stored name of the timer. Null cancels it. */
+    private final Map<String, @Nullable Scheduled> changes = new LinkedHashMap<>();
+
+    private final Map<String, Integer> unnamed = new HashMap<>();
+
+    /**
+     * @param withKey returns a command with this idempotency key, unless the consumer has chosen one. Throws if the command is invalid
+     */
+    ScheduledCommands(
+            String consumer, String entity, long revision, BiFunction<EntityCommand, String, EntityCommand> withKey) {
+        this.consumer = consumer;
+        this.entity = entity;
+        this.revision = revision;
+        this.withKey = withKey;
+    }
+
+    EntityClient at(Instant time) {
+        var millis = millis(time);
+        return command -> schedule(nextName(command, Set.of()), new Scheduled(command, time, millis));
+    }
+
+    EntityClient at(Instant time, String name) {
+        var stored = stored(name);
+        var millis = millis(time);
+        return command -> schedule(stored, new Scheduled(command, time, millis));
+    }
+
+    void cancel(String name) {
+        put(stored(name), null);
+    }
+
+    void cancelAll() {
+        put(Change.ALL, null);
+    }
+
+    /** Cancels the command that an earlier delivery of the event has scheduled, unless this one has replaced it. */
+    synchronized void withdraw(PlannedStep step) {
+        if (!step.getDigest().isEmpty() && !changes.containsKey(step.getName())) put(step.getName(), null);
+    }
+
+    synchronized List<Change> changes() {
+        var all = new ArrayList<Change>();
+        changes.forEach((name, scheduled) -> all.add(
+                scheduled == null
+                        ? Change.cancel(entity, name, revision)
+                        : Change.set(new Timer(
+                                entity,
+                                name,
+                                revision,
+                                scheduled.millis,
+                                CommandEnvelopes.of(commandOf(name)).toBuilder()
+                                        .setNotBeforeMillis(scheduled.millis)
+                                        .build()
+                                        .toByteString()))));
+        return all;
+    }
+
+    synchronized EntityCommand commandOf(String name) {
+        var scheduled = Objects.requireNonNull(changes.get(name));
+        return withKey.apply(scheduled.command, keyOf(name)).withNotBefore(scheduled.time);
+    }
+
+    /**
+     * Returns the commands that are scheduled so far, in the form in which deliveries are compared. First, each unnamed command gets the number that
+     * it had in an earlier delivery, or one that none had: with the key of another command, it would let that one take effect again.
+     */
+    synchronized List<PlannedStep> steps(Collection<PlannedStep> earlier) {
+        var unclaimed = new LinkedHashSet<>(earlier);
+        var moved = steps().stream()
+                .filter(step -> !unclaimed.remove(step) && step.getName().startsWith(UNNAMED))
+                .toList();
+        if (earlier.isEmpty() || moved.isEmpty()) return steps();
+        var used = earlier.stream().map(PlannedStep::getName).collect(Collectors.toSet());
+        var commands = moved.stream()
+                .map(step -> Objects.requireNonNull(changes.remove(step.getName())))
+                .toList();
+        var added = new LinkedHashMap<PlannedStep, Scheduled>();
+        for (var n = 0; n < moved.size(); n++) {
+            var step = moved.get(n);
+            var same = unclaimed.stream()
+                    .filter(other -> other.getName().startsWith(UNNAMED)
+                            && other.equals(
+                                    step.toBuilder().setName(other.getName()).build()))
+                    .findFirst();
+            same.ifPresent(unclaimed::remove);
+            if (same.isPresent()) put(same.get().getName(), commands.get(n));
+            else added.put(step, commands.get(n));
+        }
+        added.forEach((step, scheduled) ->
+                put(used.contains(step.getName()) ? nextName(scheduled.command, used) : step.getName(), scheduled));
+        return steps();
+    }
+
+    private List<PlannedStep> steps() {
+        var all = new ArrayList<PlannedStep>();
+        changes.forEach((name, scheduled) -> {
+            if (scheduled == null) return;
+            var command = scheduled.command;
+            all.add(PlannedStep.newBuilder()
+                    .setReceiver(command.entity())
+                    .setName(name)
+                    .setMethod(command.method().name())
+                    .setDigest(OutcomeRecords.digest(command.request()))
+                    .build());
+        });
+        return all;
+    }
+
+    private CompletableFuture<CommandOutcome> schedule(String name, Scheduled scheduled) {
+        var command = scheduled.command;
+        if (command.method().isQuery())
+            throw new IllegalArgumentException(command.method().name() + " is a query, which cannot be scheduled");
+        // An invalid command fails in the consumer's code, not when the timers are stored.
+        var unused = withKey.apply(command, keyOf(name));
+        put(name, scheduled);
+        return CompletableFuture.completedFuture(new NotServing(
+                "the command is sent at " + Instant.ofEpochMilli(scheduled.millis) + ", so it has no reply yet"));
+    }
+
+    private record Scheduled(EntityCommand command, Instant time, long millis) {}
+
+    /** Returns a key that no other event has: ids and names may contain any characters, so the length separates them. */
+    private String keyOf(String name) {
+        return consumer + "/" + revision + "@" + name.length() + "/" + entity + "/" + name;
+    }
+
+    /** The last change of a timer counts. */
+    private synchronized void put(String name, @Nullable Scheduled scheduled) {
+        changes.remove(name);
+        changes.put(name, scheduled);
+    }
+
+    /**
+     * Numbers the commands to one entity, because only these have the same order in each delivery. The name contains a hash of the receiver: its
+     * id could be too long for the index of a store.
+     */
+    private synchronized String nextName(EntityCommand command, Set<String> used) {
+        var receiver = command.entity();
+        while (true) {
+            var name = UNNAMED + revision + "." + unnamed.merge(receiver, 1, Integer::sum) + "."
+                    + Long.toHexString(hash(receiver));
+            if (!used.contains(name) && !changes.containsKey(name)) return name;
+        }
+    }
+
+    /** The hash is part of stored names and keys, so it must never change. */
+    private static long hash(String receiver) {
+        try {
+            return ByteBuffer.wrap(
+                            MessageDigest.getInstance("SHA-256").digest(receiver.getBytes(StandardCharsets.UTF_8)))
+                    .getLong();
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every Java platform has SHA-256", impossible);
+        }
+    }
+
+    /** Names may come from users. Not every store accepts the character 0 and halves of a surrogate pair. */
+    private static String stored(String name) {
+        if (name.length() > NAME_LENGTH_MAX)
+            throw new IllegalArgumentException(
+                    "the name of a timer is longer than " + NAME_LENGTH_MAX + " characters: " + name);
+        return NAMED + name.replace("\\", "\\\\").replace("\0", "\\0").replaceAll("\\p{Cs}", "\uFFFD");
+    }
+
+    /** Rounds up, so that no command is sent too early. Stores need not order times before 1970. */
+    private static long millis(Instant time) {
+        try {
+            return Math.max(0, time.plusNanos(999_999).toEpochMilli());
+        } catch (ArithmeticException | java.time.DateTimeException tooFar) {
+            throw new IllegalArgumentException(time + " is too far away for a timer", tooFar);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package dev.parvi.entity.delivery;
+
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.PlannedStep;
+import dev.parvi.protobuf.PlannedSteps;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands that all deliveries of one event have sent or scheduled. They are stored before they take effect, in one log for each consumer and
+ * entity, which fences deliveries that run at the same time. Nothing is read for an event without commands. Not thread-safe.
+ */
+public final class StepLog {
+    /** The start of the names of these logs. Entity types cannot have such a name. */
+    public static final String PREFIX = ".steps/";
+
+    /** Stores limit an append. */
+    private static final int APPENDED_MAX = 1_000;
+
+    private final WorkerHost host;
+    private final String log;
+    private final String revision;
+    private final Set<PlannedStep> recorded = new LinkedHashSet<>();
+
+    /** The steps of other deliveries that this one has not repeated yet. */
+    private final Set<PlannedStep> missing = new LinkedHashSet<>();
+
+    private final Set<PlannedStep> repeated = new HashSet<>();
+    private @Nullable CompletableFuture<Runnable> request;
+    private long head = -1;
+    private boolean isRenumbered;
+
+    StepLog(WorkerHost host, String consumer, Logs.Entry event) {
+        this.host = host;
+        this.log = name(consumer, event.log());
+        this.revision = Long.toString(event.revision());
+    }
+
+    static String name(String consumer, String entity) {
+        return PREFIX + consumer + "/" + entity;
+    }
+
+    /** Returns whether the log is read and no write is under way. Starts to read it if necessary. Throws if the store has failed. */
+    boolean isReady() {
+        if (request != null) {
+            if (!request.isDone()) return false;
+            var done = request;
+            request = null;
+            done.join().run();
+        }
+        if (head < 0) request = host.watch(read());
+        return head >= 0;
+    }
+
+    private CompletableFuture<Runnable> read() {
+        return host.store()
+                .head(log)
+                .thenCompose(stored -> (stored == 0
+                                ? CompletableFuture.completedFuture(List.<Logs.Entry>of())
+                                : host.store().find(log, revision, stored))
+                        .thenApply(found -> () -> onRead(stored, found)));
+    }
+
+    private void onRead(long stored, List<Logs.Entry> found) {
+        head = stored;
+        for (var entry : found) {
+            var planned = entry.payload(PlannedSteps.getDefaultInstance());
+            isRenumbered |= planned.getRenumbered();
+            for (var step : planned.getStepsList())
+                if (recorded.add(step) && !repeated.contains(step)) missing.add(step);
+        }
+    }
+
+    boolean contains(PlannedStep step) {
+        return recorded.contains(step);
+    }
+
+    /** Returns whether the numbers in the keys of commands may differ from their order. */
+    boolean isRenumbered() {
+        return isRenumbered;
+    }
+
+    /** Records that this delivery has repeated a step without a difference. */
+    void onRepeated(PlannedStep step) {
+        repeated.add(step);
+        missing.remove(step);
+    }
+
+    /** Returns all steps, in the order in which they were stored. */
+    Collection<PlannedStep> recorded() {
+        return recorded;
+    }
+
+    /** Returns the steps of other deliveries that this one has not repeated. */
+    List<PlannedStep> missing(Collection<PlannedStep> scheduled) {
+        var repeatedTimers = new HashSet<>(scheduled);
+        return missing.stream().filter(step -> !repeatedTimers.contains(step)).toList();
+    }
+
+    /** Starts to store steps, or the first of them. If another delivery has stored some meanwhile, the log is read again instead. */
+    void add(List<PlannedStep> steps, boolean isForced) {
+        var first = new ArrayList<>(steps.subList(0, Math.min(steps.size(), APPENDED_MAX)));
+        var event = Logs.event(PlannedSteps.newBuilder()
+                        .addAllSteps(first)
+                        .setRenumbered(isForced)
+                        .build())
+                .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey(revision))
+                .build();
+        request = host.watch(host.store().append(log, head, List.of(event)).thenApply(isStored -> () -> {
+            head = isStored ? head + 1 : -1;
+            if (isStored) recorded.addAll(first);
+            isRenumbered |= isStored && isForced;
+        }));
+    }
+}

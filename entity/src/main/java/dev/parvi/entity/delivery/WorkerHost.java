@@ -1,0 +1,66 @@
+package dev.parvi.entity.delivery;
+
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.Rejection;
+import dev.parvi.protobuf.HeldEntity;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Everything around one {@link Worker}: a node, or the simulation. */
+public interface WorkerHost {
+    DeliveryStore store();
+
+    /** Returns the client for one attempt of a command. Each attempt ends, at the latest at its deadline. */
+    EntityClient client();
+
+    /** Returns the entity type of this release with this name, or null. */
+    @Nullable
+    EntityType<?, ?> type(String name);
+
+    /** Returns the names of this release's consumers of the worker's entity type. */
+    List<String> consumers();
+
+    int idBytesMax();
+
+    /** Returns the number of events that the worker may deliver at a time, at least 2. */
+    int deliveriesMax();
+
+    /** Runs code that may block, such as that of a consumer, outside of {@link Worker#advance}. The result interrupts it. */
+    Runnable run(Runnable code);
+
+    /** Requests a call of {@link Worker#advance}. Thread-safe. */
+    void wake();
+
+    /** Returns the future, and requests a call of {@link Worker#advance} for its end. */
+    default <T> CompletableFuture<T> watch(CompletableFuture<T> work) {
+        var unused = work.whenComplete((result, failure) -> wake());
+        return work;
+    }
+
+    Observer observer();
+
+    /** Receives what belongs in the log and in the metrics. */
+    interface Observer {
+        default void onHandled() {}
+
+        /** @param held the state of the entity after the failure */
+        default void onFailed(HeldEntity held, Throwable failure) {}
+
+        /** Reports the first answer to a command that its entity has rejected. */
+        default void onRejected(EntityCommand command, Rejection rejection, boolean isAwaited) {}
+
+        default void onTimer(EntityCommand command, long latenessMillis) {}
+
+        /** Reports the number of entities that wait because an event has failed. */
+        default void onHeld(int entities) {}
+
+        /** Reports whether the worker waits for an operator, and delivers nothing. */
+        default void onStopped(boolean isStopped) {}
+
+        /** @param sentence without the name of the worker */
+        default void warn(String sentence) {}
+    }
+}

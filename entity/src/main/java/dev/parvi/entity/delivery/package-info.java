@@ -1,0 +1,28 @@
+/**
+ * The rules by which consumers receive events and timers send commands. No class reads a clock, blocks or starts a thread: a {@link
+ * dev.parvi.entity.delivery.Worker} takes the time as an argument, and its {@link dev.parvi.entity.delivery.WorkerHost} runs everything else. Nodes,
+ * the testkit and the simulation therefore run the same code. Not for applications.
+ *
+ * <p><b>The path of an event.</b> The change feed is divided among four workers for each consumer. A worker reads a page, and adds each event to the
+ * {@code Lane} of its entity. A lane runs one {@code Delivery} at a time, which calls the consumer with a {@link
+ * dev.parvi.entity.delivery.DeliveryContext} and sends its commands. After the page, the worker stores the changes of timers, and then its position.
+ *
+ * <p><b>Failures.</b> A lane exists exactly while its entity has undelivered events. The position lists the lanes, so the cursor can pass an event that
+ * fails or is slow. Such a lane reads its later events from the history of the entity.
+ *
+ * <p><b>Repetition.</b> Any event may be delivered again, also by two workers at once. Commands have the same keys each time, and their receivers
+ * store the first outcome ({@link dev.parvi.entity.outcomes}). A receiver notices if a command has other content, but not if it goes elsewhere.
+ * Each command is therefore recorded before it is sent ({@code StepLog}). A new one is sent only after all recorded ones were repeated unchanged.
+ *
+ * <p><b>Fencing.</b> A position is an event of a log of its own ({@link dev.parvi.entity.delivery.PositionLog}). The store rejects the write of a worker
+ * that does not know the last one, and this worker then continues from there. Operators change a position in the same way ({@link
+ * dev.parvi.entity.delivery.Positions}). A {@link dev.parvi.entity.delivery.TransactionalConsumer} also fences the events that it handles.
+ *
+ * <p><b>Timers</b> ({@code DueTimers}) are sent when the events that their entity has at the due time are handled, because one may cancel them.
+ *
+ * <p><b>Deletions.</b> A built-in consumer, the {@link dev.parvi.entity.delivery.Purger}, holds a tombstone until no other consumer needs the data.
+ */
+@NullMarked
+package dev.parvi.entity.delivery;
+
+import org.jspecify.annotations.NullMarked;

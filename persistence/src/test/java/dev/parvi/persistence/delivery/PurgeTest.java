@@ -1,0 +1,140 @@
+package dev.parvi.persistence.delivery;
+
+import static dev.parvi.entity.LedgerCommands.deletion;
+import static dev.parvi.persistence.delivery.VirtualNode.send;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.CommandOutcome.Completed;
+import dev.parvi.entity.Ledger;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.Total;
+import dev.parvi.entity.delivery.Positions.Resolution;
+import dev.parvi.entity.delivery.Purger;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.protobuf.OutcomeEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests the removal of deleted entities. */
+class PurgeTest {
+    private static final String PURGER = Purger.nameOf(Ledger.TYPE);
+
+    private final VirtualNode node = new VirtualNode();
+
+    @Test
+    void events_are_purged_only_after_the_consumer_has_handled_them() {
+        node.reactions.put("s/1", context -> send(context, "a", "Add", 70));
+        node.start().kill().add("s", 1).ask(deletion("s", ""));
+        node.start(purger()).pass(10);
+        assertThat(history("ledger/s")).hasSize(2);
+        assertThat(reason())
+                .isEqualTo("the purge waits for the consumer steps, which has not handled revision 1 of ledger/s");
+
+        assertThat(node.start().pass(20).total("a")).isEqualTo(70);
+        assertThat(history("ledger/s")).extracting(Logs.Entry::revision).containsExactly(2L);
+        assertThat(history(".steps/steps/ledger/s")).isEmpty();
+        assertThat(node.held(PURGER)).isEmpty();
+    }
+
+    @Test
+    void an_operator_can_force_a_purge_that_a_failed_event_delays() {
+        node.reactions.put("s/1", VirtualNode::fail);
+        node.add("s", 1).start().start(purger()).ask(deletion("s", ""));
+        assertThat(node.pass(600).held(PURGER)).hasSize(1);
+
+        node.positions.resolve(PURGER, "ledger/s", 2, Resolution.FORCE).join();
+        node.pass(2);
+        assertThat(history("ledger/s")).hasSize(1);
+        assertThat(node.pass(300).held()).isEmpty();
+    }
+
+    @Test
+    void a_receiver_is_purged_only_after_its_sender_no_longer_needs_the_reply() {
+        var replies = new ArrayList<CommandOutcome>();
+        node.reactions.put(
+                "s/1",
+                context -> context.await(send(context, "a", "Add", 70).thenAccept(reply -> {
+                    replies.add(reply);
+                    if (replies.size() < 5) VirtualNode.fail(context);
+                })));
+        node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
+        node.pass(5);
+        assertThat(reason()).endsWith("has not handled revision 1 of ledger/s");
+
+        node.pass(60);
+        assertThat(replies)
+                .hasSize(5)
+                .extracting(reply -> ((Completed) reply).reply())
+                .containsOnly(Total.newBuilder().setTotal(70).build());
+        assertThat(history("ledger/a")).hasSize(1);
+    }
+
+    @Test
+    void outcomes_remain_after_a_purge_without_their_content() {
+        var kinds = new ArrayList<String>();
+        node.reactions.put("s/1", context -> {
+            for (var method : List.of("Add", "Take"))
+                context.await(send(context, "a", method, 70L * method.length())
+                        .thenAccept(outcome -> kinds.add(
+                                outcome instanceof Rejection rejection
+                                        ? rejection.code().name()
+                                        : "completed")));
+        });
+        node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
+        node.pass(10).reset(false);
+
+        assertThat(kinds).containsExactly("completed", "FAILED_PRECONDITION", "completed", "FAILED_PRECONDITION");
+        assertThat(history(".outcomes/ledger/a")).hasSize(2).allSatisfy(entry -> {
+            assertThat(entry.payload(OutcomeEntry.getDefaultInstance()).getEventsList())
+                    .isEmpty();
+            assertThat(entry.event().getOutcome().getReply()).isEmpty();
+            assertThat(entry.event().getOutcome().getRequestDigest()).isEmpty();
+            assertThat(entry.event().toString()).doesNotContain("total is");
+        });
+    }
+
+    @Test
+    void an_erased_reply_causes_no_new_command() {
+        node.reactions.put(
+                "s/1",
+                context -> context.await(send(context, "a", "Add", 70).thenAccept(outcome -> {
+                    if (((Total) ((Completed) outcome).reply()).getTotal() == 0) send(context, "b", "Add", 70);
+                })));
+        node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
+
+        assertThat(node.pass(10).reset(false).pass(12).total("b")).isZero();
+        assertThat(node.held().get(0).getFailure())
+                .endsWith("after a command to ledger/a, whose reply was removed with that entity");
+    }
+
+    @Test
+    void a_purge_that_is_interrupted_is_completed_later() {
+        node.reactions.put("s/1", context -> send(context, "a", "Add", 70));
+        node.faults.put(
+                "erase",
+                arguments -> arguments[0].equals("ledger/a")
+                        ? CompletableFuture.failedFuture(new NotServing("away"))
+                        : null);
+        node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
+        node.pass(10).faults.clear();
+
+        assertThat(node.pass(30).reset(false).log).isEmpty();
+        assertThat(history("ledger/a")).hasSize(1);
+    }
+
+    private Purger<?> purger() {
+        return new Purger<>(Ledger.TYPE, node.store());
+    }
+
+    private String reason() {
+        return node.held(PURGER).get(0).getFailure();
+    }
+
+    private List<Logs.Entry> history(String log) {
+        return node.store.read(log, 1, Long.MAX_VALUE, 100).join();
+    }
+}

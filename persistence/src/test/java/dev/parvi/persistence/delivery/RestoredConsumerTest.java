@@ -1,0 +1,103 @@
+package dev.parvi.persistence.delivery;
+
+import static dev.parvi.entity.LedgerCommands.command;
+import static dev.parvi.persistence.delivery.VirtualNode.CONSUMER;
+import static dev.parvi.persistence.delivery.VirtualNode.send;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.parvi.entity.Origin;
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.Positions;
+import dev.parvi.persistence.transfer.Export;
+import dev.parvi.persistence.transfer.Import;
+import dev.parvi.protobuf.ConsumerPosition;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests consumers after an import and after a lost cursor. */
+class RestoredConsumerTest {
+    private final VirtualNode source = new VirtualNode();
+    private final VirtualNode target = new VirtualNode();
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "ledger/"})
+    void after_an_import_a_consumer_waits_for_a_reset_and_then_finds_the_rejection(String prefix) throws IOException {
+        source.reactions.put("s/1", context -> send(context, "a", "Take", 70));
+        source.add("s", 1).start().add("a", 100);
+        restore(prefix);
+
+        assertThat(target.start().pass(60).stop().start().pass(60).received).isEmpty();
+        assertThat(target.stored(CONSUMER))
+                .extracting(ConsumerPosition::getStopped)
+                .containsOnly(Positions.IMPORTED);
+        assertThat(target.log.get(0)).endsWith("parvi consumers steps --reset first|end");
+        assertThat(target.reset(false).received).containsExactly("s/1");
+        assertThat(target.total("a")).isEqualTo(100);
+    }
+
+    @Test
+    void an_import_stops_a_consumer_that_has_a_position_in_the_target() throws IOException {
+        source.add("s", 1);
+        target.start();
+        restore("");
+
+        assertThat(target.pass(60).received).isEmpty();
+        assertThat(target.reset(true).add("s", 1).pass(1).received).containsExactly("s/2");
+    }
+
+    @Test
+    void neither_a_repeated_import_nor_an_old_one_stops_a_consumer() throws IOException {
+        source.add("s", 1);
+        restore("");
+        target.start().reset(true);
+        restore("");
+        target.start(target.new Steps() {
+            @Override
+            public String name() {
+                return "added-later";
+            }
+        });
+
+        assertThat(target.add("s", 1).pass(1).received).containsExactlyInAnyOrder("s/1", "s/2", "s/2");
+    }
+
+    @Test
+    void an_intent_is_not_completed_in_the_imported_store() throws IOException {
+        var unused = new LedgerCopy(source.store, "a")
+                .submit(command("a", "Add", 70, "key").withOrigin(Origin.ofEvent(CONSUMER, 1, "ledger/s")));
+        restore("");
+        target.ask(command("a", "Add", 1, "other").withOrigin(Origin.ofEvent(CONSUMER, 1, "ledger/s")));
+
+        assertThat(target.total("a")).isOne();
+    }
+
+    @Test
+    void a_lost_cursor_stops_the_consumer_also_if_it_becomes_valid_again() {
+        target.add("s", 1)
+                .start()
+                .faults
+                .put(
+                        "feed",
+                        arguments -> CompletableFuture.failedFuture(
+                                new DeliveryStore.CursorLost("it is from another server")));
+        target.pass(1).faults.clear();
+
+        assertThat(target.add("s", 1).stop().start().pass(60).received).containsExactly("s/1");
+        assertThat(target.stored(CONSUMER))
+                .allSatisfy(position -> assertThat(position.getStopped()).endsWith("it is from another server"));
+        assertThat(target.reset(false).received).containsExactly("s/1", "s/1", "s/2");
+    }
+
+    private void restore(String prefix) throws IOException {
+        var file = new ByteArrayOutputStream();
+        new Export(source.events, prefix, (totals, share) -> {}).to(file);
+        new Import(target.events, prefix, (totals, share) -> {})
+                .from("export", new ByteArrayInputStream(file.toByteArray()), 0);
+        target.reactions.putAll(source.reactions);
+    }
+}

@@ -1,0 +1,261 @@
+package dev.parvi.persistence.delivery;
+
+import com.typesafe.config.ConfigFactory;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.EventContext;
+import dev.parvi.entity.Ledger;
+import dev.parvi.entity.LedgerCommands;
+import dev.parvi.entity.LedgerEvent;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.PositionLog;
+import dev.parvi.entity.delivery.Positions;
+import dev.parvi.entity.delivery.Tick;
+import dev.parvi.entity.delivery.Worker;
+import dev.parvi.entity.delivery.WorkerHost;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.schema.ConsumerCheck;
+import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.HeldEntity;
+import java.lang.reflect.Proxy;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Runs workers and ledgers on a store in memory, in the time that a test lets pass. */
+final class VirtualNode implements WorkerHost, WorkerHost.Observer {
+    static final long START_MILLIS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
+    static final String CONSUMER = "steps";
+
+    final EventStore events;
+    final StoreAdapter store;
+    final Positions positions;
+
+    /** What the consumer does with an event, by id and revision or by id. */
+    final Map<String, Reaction> reactions = new HashMap<>();
+
+    /** The events that the consumer has received, without those of receivers. */
+    final List<String> received = new ArrayList<>();
+
+    final List<EntityCommand> sent = new ArrayList<>();
+    final List<String> log = new ArrayList<>();
+
+    /** Replaces methods of the store by name. A null result calls the store. */
+    final Map<String, Function<Object[], Object>> faults = new HashMap<>();
+
+    EntityClient receiver = command -> CompletableFuture.completedFuture(ask(command));
+    long clockErrorMillis;
+
+    private final DeliveryStore faulty;
+    private final List<Worker> workers = new ArrayList<>();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private long uptime;
+    private boolean isWoken;
+
+    interface Reaction {
+        void to(EventContext context) throws Exception;
+    }
+
+    VirtualNode() {
+        this(EventStore.open(ConfigFactory.parseString("parvi.persistence.store = \"memory:\"")
+                .withFallback(ConfigFactory.load())));
+    }
+
+    VirtualNode(EventStore events) {
+        this.events = events;
+        store = new StoreAdapter(events);
+        positions = new Positions(store);
+        faulty = (DeliveryStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {DeliveryStore.class}, (self, method, arguments) -> {
+                    var result =
+                            faults.getOrDefault(method.getName(), any -> null).apply(arguments);
+                    return result != null ? result : method.invoke(store, arguments);
+                });
+    }
+
+    VirtualNode start() {
+        new ConsumerCheck(events, List.of(Ledger.TYPE), List.of(ConsumerCheck.describe(new Steps(), false)), List.of())
+                .record();
+        return start(new Steps());
+    }
+
+    VirtualNode start(EventConsumer<?> consumer) {
+        for (var n = 0; n < DeliveryStore.WORKERS; n++) workers.add(new Worker(consumer, n, this));
+        return pass(0);
+    }
+
+    /** Ends all workers at once. */
+    VirtualNode kill() {
+        workers.clear();
+        tasks.clear();
+        return this;
+    }
+
+    VirtualNode stop() {
+        workers.forEach(Worker::stop);
+        pass(2);
+        if (!workers.stream().allMatch(Worker::hasEnded)) throw new AssertionError("a worker has not ended");
+        return kill();
+    }
+
+    VirtualNode pass(double seconds) {
+        var end = uptime + Math.round(seconds * 1_000);
+        while (true) {
+            isWoken = false;
+            var next = Tick.NEVER;
+            for (var worker : workers) next = Math.min(next, worker.advance(new Tick(now().toEpochMilli(), uptime)));
+            while (!tasks.isEmpty()) tasks.remove().run();
+            if (isWoken || next <= uptime) continue;
+            if (uptime == end) return this;
+            uptime = Math.min(next, end);
+        }
+    }
+
+    Instant now() {
+        return Instant.ofEpochMilli(START_MILLIS + uptime + clockErrorMillis);
+    }
+
+    /** Sends a command to a copy that has just been recovered. */
+    CommandOutcome ask(EntityCommand command) {
+        return new LedgerCopy(store, command.id()).ask(command);
+    }
+
+    /** Stores an event of a client. */
+    VirtualNode add(String id, long amount) {
+        ask(LedgerCommands.command(id, "Add", amount, ""));
+        return this;
+    }
+
+    long total(String id) {
+        return new LedgerCopy(store, id).total();
+    }
+
+    List<ConsumerPosition> stored(String consumer) {
+        return IntStream.range(0, DeliveryStore.WORKERS)
+                .mapToObj(n -> new PositionLog(store, consumer, n).read().join().orElseThrow())
+                .toList();
+    }
+
+    List<HeldEntity> held(String consumer) {
+        return stored(consumer).stream()
+                .flatMap(position -> position.getHeldList().stream())
+                .toList();
+    }
+
+    List<HeldEntity> held() {
+        return held(CONSUMER);
+    }
+
+    VirtualNode resolve(String id, Positions.Resolution resolution) {
+        if (!positions.resolve(CONSUMER, "ledger/" + id, 0, resolution).join())
+            throw new AssertionError(id + " is not held");
+        return pass(2);
+    }
+
+    VirtualNode reset(boolean toEnd) {
+        positions.reset(CONSUMER, toEnd).join();
+        return pass(6);
+    }
+
+    static CompletableFuture<CommandOutcome> send(EntityClient client, String id, String method, long amount) {
+        return client.ask(LedgerCommands.command(id, method, amount, ""));
+    }
+
+    static void fail(EventContext context) {
+        throw new IllegalStateException("the mail server is down");
+    }
+
+    @Override
+    public DeliveryStore store() {
+        return faulty;
+    }
+
+    @Override
+    public EntityClient client() {
+        return command -> {
+            sent.add(command);
+            return receiver.ask(command);
+        };
+    }
+
+    @Override
+    public EntityType<?, ?> type(String name) {
+        return Ledger.TYPE;
+    }
+
+    @Override
+    public List<String> consumers() {
+        return List.of(CONSUMER);
+    }
+
+    @Override
+    public int idBytesMax() {
+        return 512;
+    }
+
+    @Override
+    public int deliveriesMax() {
+        return 16;
+    }
+
+    @Override
+    public Runnable run(Runnable code) {
+        tasks.add(code);
+        wake();
+        return () -> {};
+    }
+
+    @Override
+    public void wake() {
+        isWoken = true;
+    }
+
+    @Override
+    public Observer observer() {
+        return this;
+    }
+
+    @Override
+    public void onRejected(EntityCommand command, Rejection rejection, boolean isAwaited) {
+        log.add(command.id() + " " + rejection.code() + (isAwaited ? " awaited" : ""));
+    }
+
+    @Override
+    public void warn(String sentence) {
+        log.add(sentence);
+    }
+
+    /** Reacts to the ledgers whose ids start with "s". */
+    class Steps extends EventConsumer<LedgerEvent> {
+        @Override
+        public String name() {
+            return CONSUMER;
+        }
+
+        @Override
+        public EntityType<?, LedgerEvent> type() {
+            return Ledger.TYPE;
+        }
+
+        @Override
+        protected void accept(LedgerEvent event, EventContext context) throws Exception {
+            if (!context.id().startsWith("s")) return;
+            var name = context.id() + "/" + context.revision();
+            received.add(name);
+            reactions
+                    .getOrDefault(name, reactions.getOrDefault(context.id(), none -> {}))
+                    .to(context);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package dev.parvi.runtime.consumers;
+
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.PositionLog;
+import dev.parvi.entity.delivery.Tick;
+import dev.parvi.entity.delivery.Worker;
+import dev.parvi.entity.delivery.WorkerHost;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one worker with the clocks of this node, until it is stopped. */
+final class WorkerThread implements WorkerHost, Runnable {
+    private final Shared shared;
+    private final EventConsumer<?> consumer;
+    private final IntSupplier deliveriesMax;
+    private final Observer observer;
+    private final Worker worker;
+    private final Semaphore wakeUps = new Semaphore(0);
+    private volatile boolean isStopped;
+
+    /**
+     * What the workers of a node share.
+     *
+     * @param types by name
+     * @param threads there must always be a free one, because the code of consumers may wait for callbacks
+     */
+    record Shared(
+            DeliveryStore store,
+            EntityClient client,
+            Map<String, EntityType<?, ?>> types,
+            List<EventConsumer<?>> consumers,
+            int idBytesMax,
+            ExecutorService threads) {}
+
+    WorkerThread(Shared shared, EventConsumer<?> consumer, int number, IntSupplier deliveriesMax) {
+        this.shared = shared;
+        this.consumer = consumer;
+        this.deliveriesMax = deliveriesMax;
+        this.observer = new WorkerLog(consumer.name(), PositionLog.slicesOf(number));
+        this.worker = new Worker(consumer, number, this);
+    }
+
+    /** Ends the worker after the events that it is delivering. */
+    void stop() {
+        isStopped = true;
+        wake();
+    }
+
+    @Override
+    public void run() {
+        var begun = System.nanoTime();
+        try {
+            while (true) {
+                if (isStopped) worker.stop();
+                var uptime = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+                var next = worker.advance(new Tick(System.currentTimeMillis(), uptime));
+                if (worker.hasEnded()) return;
+                if (wakeUps.tryAcquire(next - uptime, TimeUnit.MILLISECONDS)) wakeUps.drainPermits();
+            }
+        } catch (InterruptedException nodeEnds) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public DeliveryStore store() {
+        return shared.store;
+    }
+
+    @Override
+    public EntityClient client() {
+        return shared.client;
+    }
+
+    @Override
+    public @Nullable EntityType<?, ?> type(String name) {
+        return shared.types.get(name);
+    }
+
+    @Override
+    public List<String> consumers() {
+        return Consumers.namesOf(consumer.type(), shared.consumers);
+    }
+
+    @Override
+    public int idBytesMax() {
+        return shared.idBytesMax;
+    }
+
+    @Override
+    public int deliveriesMax() {
+        return deliveriesMax.getAsInt();
+    }
+
+    @Override
+    public Runnable run(Runnable code) {
+        if (shared.threads.isShutdown()) return () -> {};
+        var running = shared.threads.submit(code);
+        return () -> running.cancel(true);
+    }
+
+    @Override
+    public void wake() {
+        wakeUps.release();
+    }
+
+    @Override
+    public Observer observer() {
+        return observer;
+    }
+}
