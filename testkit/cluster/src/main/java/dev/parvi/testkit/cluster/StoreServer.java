@@ -8,17 +8,22 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A store with a server for one cluster alone, so that {@link Fault#stopStore faults of the store} can be applied to it. The cluster that
  * uses the server closes it. The server ends at the latest with this process.
  */
 public final class StoreServer implements AutoCloseable {
+    private static final String KEYSPACE = "parvi";
+
+    private final Function<String, Map<String, String>> settingsOf;
     private final Map<String, String> settings;
     private final Processes processes;
 
-    private StoreServer(Map<String, String> settings, Processes processes) {
-        this.settings = settings;
+    private StoreServer(Function<String, Map<String, String>> settingsOf, String name, Processes processes) {
+        this.settingsOf = settingsOf;
+        this.settings = settingsOf.apply(name);
         this.processes = processes;
     }
 
@@ -52,10 +57,11 @@ public final class StoreServer implements AutoCloseable {
         var options = CassandraOptions.standard().withCommitLogSync(CommitLogSync.BATCH);
         var servers = CassandraServers.start(1, folder.resolve("cassandra"), options, progress);
         var contact = servers.contactPoint();
-        var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/parvi";
+        var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/";
         var node = servers.nodes().get(0);
         return new StoreServer(
-                Map.of("parvi.persistence.store", url),
+                keyspace -> Map.of("parvi.persistence.store", url + keyspace),
+                KEYSPACE,
                 new Processes(node::isAlive, node::kill, node::restart, node::freeze, node::thaw, servers::close));
     }
 
@@ -64,7 +70,8 @@ public final class StoreServer implements AutoCloseable {
         var server = PostgresServer.startNew();
         progress.accept(server + " accepts connections");
         return new StoreServer(
-                StoreTables.settings(server, PostgresServer.freshSchema()),
+                schema -> StoreTables.settings(server, schema),
+                PostgresServer.freshSchema(),
                 new Processes(
                         server::isAlive, server::kill, server::start, server::freeze, server::thaw, server::close));
     }
@@ -72,6 +79,17 @@ public final class StoreServer implements AutoCloseable {
     /** Returns the settings for nodes and other clients of this store. They contain no secrets. */
     public Map<String, String> settings() {
         return settings;
+    }
+
+    /**
+     * Creates the tables of a further store on this server, and returns its settings.
+     *
+     * @param name the name of its schema or keyspace
+     */
+    public Map<String, String> newStore(String name) {
+        var further = settingsOf.apply(name);
+        StoreTables.make(further);
+        return further;
     }
 
     void stop() {

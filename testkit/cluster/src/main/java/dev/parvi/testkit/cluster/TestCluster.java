@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +42,10 @@ public final class TestCluster implements AutoCloseable {
     private final @Nullable StoreServer store;
     private final @Nullable DiskMount disk;
     private final @Nullable NodeClocks clocks;
+    private final Map<String, String> changed = new TreeMap<>();
+    /** The nodes that have not been started since the last change of settings. */
+    private final Set<String> outdated = new HashSet<>();
+
     private volatile Map<String, TestNode> nodes = Map.of();
 
     private TestCluster(
@@ -145,7 +150,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private TestNode start(String name) {
-        if (oneJvm != null) return oneJvm.start(name, more);
+        outdated.remove(name);
+        if (oneJvm != null) return oneJvm.start(name, arguments());
         var data = disk == null ? folder : disk.folder();
         var environment = clocks == null ? Map.<String, String>of() : clocks.environmentOf(name);
         return ProcessNode.start(ProcessNode.SMALL_JVM, environment, data, folder, arguments(name));
@@ -156,8 +162,14 @@ public final class TestCluster implements AutoCloseable {
         return folder.resolve("disk");
     }
 
-    private List<String> arguments(String name) {
+    private List<String> arguments() {
         var arguments = new ArrayList<>(more);
+        arguments.addAll(StoreTables.arguments(changed));
+        return arguments;
+    }
+
+    private List<String> arguments(String name) {
+        var arguments = arguments();
         arguments.addAll(List.of("--set", "parvi.node.name=" + name));
         var host = loopback.hostOf(name);
         arguments.addAll(List.of("--set", "parvi.node.host=" + host));
@@ -206,6 +218,16 @@ public final class TestCluster implements AutoCloseable {
             throw new TestAbortedException("skipped, not passed: \"" + fault + "\" needs " + missing);
         note(fault.toString());
         fault.applyTo(this);
+    }
+
+    /**
+     * Changes settings, as for {@code parvi run --set}. Each node gets them at its next start, for which it uses new ports and a new log
+     * file. Call it from the thread that applies faults.
+     */
+    public void set(Map<String, String> settings) {
+        note("set " + new TreeMap<>(settings));
+        changed.putAll(settings);
+        outdated.addAll(nodes.keySet());
     }
 
     /** Adds a line to the time line. */
@@ -269,10 +291,16 @@ public final class TestCluster implements AutoCloseable {
         names.forEach(this::node);
         for (var name : names) {
             var restarted = new TreeMap<>(nodes);
-            restarted.put(name, node(name).restart());
+            restarted.put(name, startAgain(name));
             nodes = restarted;
         }
         for (var name : names) node(name).awaitReady();
+    }
+
+    private TestNode startAgain(String name) {
+        if (!outdated.contains(name)) return node(name).restart();
+        node(name).kill();
+        return start(name);
     }
 
     void cut(Collection<Link> links) {

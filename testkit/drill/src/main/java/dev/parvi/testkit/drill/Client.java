@@ -24,6 +24,7 @@ final class Client implements Runnable {
     private final Tally tally;
     private final Sender sender;
     private String first = "";
+    private long chosen;
 
     Client(Workload workload, int number) {
         this.workload = workload;
@@ -50,6 +51,13 @@ final class Client implements Runnable {
         send(new Key(number, 0));
     }
 
+    /** Sends this command instead of a random one. Returns whether it was acknowledged. */
+    boolean send(String id, Requests.Request request) {
+        var key = new Key(number, chosen++);
+        workload.remember(key, request);
+        return command(new Choice(false, id, request), key, randomOf(plan.seed(), key)) == Operation.End.ACKNOWLEDGED;
+    }
+
     private void send(Key key) {
         var random = randomOf(plan.seed(), key);
         var choice = Choice.of(plan, random);
@@ -74,12 +82,13 @@ final class Client implements Runnable {
         else query.refused();
     }
 
-    private void command(Choice choice, Key key, Random random) {
+    private Operation.End command(Choice choice, Key key, Random random) {
         var request = choice.request();
         var command = history.command(name(), request.type(), choice.id(), request.method(), key.toString());
         tally.begin(key);
         decide(command, choice, random);
         tally.end(key);
+        return command.end();
     }
 
     private void decide(Operation command, Choice choice, Random random) {
@@ -115,7 +124,7 @@ final class Client implements Runnable {
     /** A success does not say whether the command stored anything. If the entity type leaves that open, this method asks the store. */
     private void done(Operation command, Choice choice, Answer answer, Random random) {
         var type = choice.request().type();
-        if (plan.alwaysStoring().contains(type) || isStored(command, choice, random)) {
+        if (plan.alwaysStoring().contains(type) || choice.request().isDeletion() || isStored(command, choice, random)) {
             command.acknowledged(answer.revision(), answer.reply(), answer.isReplayed());
             tally.acknowledged(type);
         } else {
@@ -129,8 +138,8 @@ final class Client implements Runnable {
             var node = nodes.choose(random);
             var outcome = sender.outcome(nodes.url(node), choice.request().type(), choice.id(), command.key());
             if (outcome.meaning() == Meaning.DONE) return true;
-            // If the rules forbid outcomes, the command may have stored an event.
-            if (outcome.status() == 403) command.unanswered();
+            // If the rules forbid outcomes, or the entity is deleted by now, the command may have stored an event.
+            if (outcome.status() == 403 || outcome.status() == 410) command.unanswered();
             if (outcome.meaning() == Meaning.REFUSED) return false;
             nodes.avoid(node);
             pause(PAUSE);

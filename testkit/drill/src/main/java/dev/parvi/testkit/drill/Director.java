@@ -4,6 +4,7 @@ import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ final class Director {
     private final TestCluster cluster;
     private final List<String> names;
     private final DrillLog log;
+    private final Operator operator;
     private final Consumer<String> onFrozen;
     private final Set<String> down = ConcurrentHashMap.newKeySet();
 
@@ -43,7 +45,8 @@ final class Director {
     /**
      * @param onFrozen receives the name of a node after it is frozen, and again before it is thawed
      */
-    Director(TestCluster cluster, int count, DrillLog log, Consumer<String> onFrozen) {
+    Director(TestCluster cluster, int count, DrillLog log, Operator operator, Consumer<String> onFrozen) {
+        this.operator = operator;
         this.cluster = cluster;
         this.names = TestCluster.names(count);
         this.log = log;
@@ -55,7 +58,7 @@ final class Director {
         isStopped = true;
     }
 
-    /** Returns a sentence for each node that did not recover as it should. */
+    /** Returns a sentence for each node that did not recover as it should, and for each task of the operator that failed. */
     List<String> failures() {
         return List.copyOf(failures);
     }
@@ -83,7 +86,8 @@ final class Director {
         for (var step : episode.steps()) {
             if (!waitUntil(step.at().plus(late), false)) break;
             late = max(late, log.elapsed().minus(step.at()));
-            apply(step.fault());
+            if (step instanceof Episode.FaultStep failing) apply(failing.fault());
+            else if (step instanceof Episode.TaskStep planned) perform(planned.task(), planned.seed());
         }
         broken = broken.plus(log.elapsed().minus(begun));
     }
@@ -109,6 +113,15 @@ final class Director {
     void repair() throws InterruptedException {
         for (var undo : List.copyOf(undos)) apply(undo);
         settle();
+        if (operator.isResetDue()) perform(Operator.Task.RESET, 0);
+    }
+
+    private void perform(Operator.Task task, long seed) throws InterruptedException {
+        try {
+            operator.perform(task, seed);
+        } catch (IllegalStateException | UncheckedIOException failure) {
+            failures.add(task.name().toLowerCase(Locale.ROOT) + ": " + firstLine(failure));
+        }
     }
 
     /** Detects nodes that ended on their own. Thread-safe. */

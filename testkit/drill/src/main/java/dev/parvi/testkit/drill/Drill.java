@@ -14,6 +14,7 @@ import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.testkit.cluster.Needs;
 import dev.parvi.testkit.cluster.StoreServer;
 import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.history.Checker;
 import dev.parvi.testkit.history.History;
 import dev.parvi.testkit.history.Journal;
 import dev.parvi.testkit.history.Judge;
@@ -26,6 +27,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One drill: starts a cluster under load, executes a schedule of faults, repairs them, waits for the outcome of every command, and compares
- * the clients' answers with the journal.
+ * the clients' answers with the journal. With the samples, it also runs {@link Transfers} and checks their {@link Books}.
  */
 final class Drill {
     private static final Duration DECIDE_MAX = Duration.ofSeconds(90);
@@ -59,8 +62,11 @@ final class Drill {
     private final Tally tally = new Tally();
     private final List<DrillResult.Sample> samples = new ArrayList<>();
     private final List<String> unread = new ArrayList<>();
+    private final List<Checker> ownCheckers;
     private List<String> unhandled = List.of();
+    private List<String> unreadable = List.of();
     private Config config;
+    private @Nullable StoreServer server;
     private volatile @Nullable Director director;
     private volatile boolean isStopped;
     private volatile boolean isOver;
@@ -72,14 +78,54 @@ final class Drill {
         this.console = console;
         this.config = plan.config();
         for (var needs : Needs.values()) if (missing(needs).isEmpty()) allowed.add(needs);
-        var kinds = chosen(Schedule.kinds(plan.nodes(), allowed));
+        this.ownCheckers = ownCheckers(entities);
+        var kinds = chosen(Schedule.kinds(plan.nodes(), allowed)).stream()
+                .filter(kind -> missing(kind).isEmpty())
+                .toList();
         if (kinds.isEmpty())
             throw StartFailure.usage("None of the chosen faults is possible here: "
-                    + chosen(Schedule.skipped(plan.nodes(), allowed)).stream()
-                            .map(kind -> kind.option() + " needs " + missing(kind.needs()))
+                    + impossible().stream()
+                            .map(kind -> kind.option() + " needs " + missing(kind))
                             .collect(Collectors.joining(", ", "", ".")));
         this.schedule = Schedule.of(plan.seed(), plan.duration(), plan.nodes(), kinds);
         schedule.episodes().forEach(episode -> needed.add(episode.kind().needs()));
+    }
+
+    /** Returns the checkers that the jars of the entities name. */
+    private static List<Checker> ownCheckers(List<Entity<?, ?>> entities) {
+        var byClass = new TreeMap<String, Checker>();
+        try {
+            for (var entity : entities)
+                for (var checker :
+                        ServiceLoader.load(Checker.class, entity.getClass().getClassLoader()))
+                    byClass.putIfAbsent(checker.getClass().getName(), checker);
+        } catch (ServiceConfigurationError | LinkageError failure) {
+            throw StartFailure.usage(
+                    "A checker cannot be loaded: " + NodeSettings.sentence(String.valueOf(failure.getMessage())));
+        }
+        return List.copyOf(byClass.values());
+    }
+
+    /** Returns the chosen kinds of faults that this machine or plan does not allow. */
+    private List<FaultKind> impossible() {
+        return plan.only().stream()
+                .filter(kind -> kind.fits(plan.nodes()) && !missing(kind).isEmpty())
+                .toList();
+    }
+
+    /** Returns what this machine or plan lacks for this kind of fault, or an empty string. */
+    private String missing(FaultKind kind) {
+        if (kind == FaultKind.DELETE && plan.requests().deletableTypeNames().isEmpty())
+            return "a deletable entity type";
+        if (kind == FaultKind.RESET && consumers().isEmpty()) return "a consumer";
+        if (kind == FaultKind.RESTORE && !plan.idPrefix().isEmpty()) return "a store that the drill creates, not a URL";
+        if ((kind == FaultKind.RESET || kind == FaultKind.RESTORE) && !plan.hasOpenManagement())
+            return "a management port without sign-in";
+        return missing(kind.needs());
+    }
+
+    private List<EventConsumer<?>> consumers() {
+        return NodeSettings.from(plan.config()).runsConsumers() ? Consumers.of(entities) : List.of();
     }
 
     /** Returns what this machine or plan lacks for such faults, or an empty string. */
@@ -110,8 +156,8 @@ final class Drill {
     /** Returns a sentence for each fault and method that this drill leaves out. */
     List<String> skipped() {
         var skipped = new ArrayList<String>();
-        for (var kind : chosen(Schedule.skipped(plan.nodes(), allowed)))
-            skipped.add("Skipped, not passed: " + kind.description() + "; it needs " + missing(kind.needs()) + ".");
+        for (var kind : impossible())
+            skipped.add("Skipped, not passed: " + kind.description() + "; it needs " + missing(kind) + ".");
         if (schedule.episodes().isEmpty()) skipped.add("The duration is too short for any fault.");
         for (var method : plan.requests().omitted())
             skipped.add("Not called: " + method + ", which has a path of its own.");
@@ -127,16 +173,19 @@ final class Drill {
             var log = new DrillLog(console::onEntry);
             var nodes = new Nodes(cluster, plan.scheme());
             var workload = new Workload(plan, history, nodes, tally, new Sender(client));
-            var running = new Director(cluster, plan.nodes(), log, workload::sendBurst);
+            var operator = new Operator(cluster, server, config, workload, log);
+            var running = new Director(cluster, plan.nodes(), log, operator, workload::sendBurst);
             director = running;
             if (isStopped) running.stop();
             var ticker = ticker(log, cluster, workload, running);
             workload.start();
+            var transfers = plan.hasTransfers() ? workload.startTransfers() : null;
             ticker.start();
             var played = running.play(schedule, plan.duration());
             if (isStopped) workload.end();
             running.repair();
-            var verdict = judge(workload, running);
+            config = operator.config();
+            var verdict = judge(workload, transfers, running, ClockFaults.of(log));
             isOver = true;
             ticker.join();
             return result(begun, played, verdict, running, log, stalls(canary, log));
@@ -146,9 +195,10 @@ final class Drill {
     private TestCluster started() {
         var kind = plan.server();
         if (kind != null) {
-            var server = StoreServer.start(kind, plan.folder(), console::print);
-            config = ConfigFactory.parseMap(server.settings()).withFallback(config);
-            return TestCluster.start(plan.folder(), plan.nodes(), server, plan.arguments(), needed);
+            var own = StoreServer.start(kind, plan.folder(), console::print);
+            server = own;
+            config = ConfigFactory.parseMap(own.settings()).withFallback(config);
+            return TestCluster.start(plan.folder(), plan.nodes(), own, plan.arguments(), needed);
         }
         // If the store's disk is not mounted yet, the first node migrates the store.
         if (needed.contains(Needs.DISK)) config = plan.configOn(TestCluster.dataIn(plan.folder()));
@@ -174,7 +224,9 @@ final class Drill {
                 verdict,
                 byType(),
                 tally.refusals(),
-                Stream.concat(running.failures().stream(), unhandled.stream()).toList(),
+                Stream.of(running.failures(), unhandled, unreadable)
+                        .flatMap(List::stream)
+                        .toList(),
                 Stream.concat(skipped().stream(), unread.stream()).toList(),
                 tally.oddities(),
                 tally.oddCount(),
@@ -187,7 +239,8 @@ final class Drill {
     }
 
     /** Waits until all commands have an outcome and all streams have caught up, with all nodes up, and checks the history. */
-    private Verdict judge(Workload workload, Director running) throws InterruptedException {
+    private Verdict judge(Workload workload, @Nullable Transfers transfers, Director running, ClockFaults clocks)
+            throws InterruptedException {
         console.print("all faults are repaired; open commands are retried until their outcome is known");
         workload.end();
         var until = System.nanoTime() + DECIDE_MAX.toNanos();
@@ -198,7 +251,10 @@ final class Drill {
         }
         running.repair();
         try (var store = EventStore.open(config)) {
-            var effects = effects(store, running);
+            var effects = effects(store, running, clocks);
+            var checkers = new ArrayList<Checker>(transfers == null ? List.of() : books(transfers, running));
+            checkers.add(effects);
+            checkers.addAll(ownCheckers);
             // Scheduled commands have stored their events by now.
             for (var reader : workload.readers()) {
                 awaitEnd(reader, store, running);
@@ -211,37 +267,47 @@ final class Drill {
                 return Client.Key.isValid(key) ? Optional.of(workload.requestOf(key)) : effects.requestOf(key);
             };
             console.print("comparing the journal with the clients' answers");
-            return Judge.of(requests, entities.toArray(Entity<?, ?>[]::new))
-                    .with(effects)
-                    .judge(history, Journal.of(store));
+            var judge = Judge.of(requests, entities.toArray(Entity<?, ?>[]::new));
+            for (var checker : checkers) judge = judge.with(checker);
+            return judge.judge(history, Journal.of(store));
+        }
+    }
+
+    /** Reads transfers and accounts as a client does, and returns their checkers. */
+    private List<Checker> books(Transfers transfers, Director running) throws InterruptedException {
+        try {
+            var books = transfers.read(running::restartExited);
+            console.print(books.toString());
+            return books.checkers();
+        } catch (IllegalStateException failure) {
+            unreadable = List.of("the transfers cannot be read: " + failure.getMessage());
+            return List.of();
         }
     }
 
     /** Waits until consumers have handled all events, and compares their commands with the journal. */
-    private Effects effects(EventStore store, Director running) throws InterruptedException {
-        var consumers =
-                NodeSettings.from(plan.config()).runsConsumers() ? Consumers.of(entities) : List.<EventConsumer<?>>of();
+    private Effects effects(EventStore store, Director running, ClockFaults clocks) throws InterruptedException {
+        var consumers = consumers();
         if (!consumers.isEmpty()) {
             console.print("waiting until consumers have handled all events");
             unhandled = UnhandledEvents.await(new ConsumerAdmin(consumers, store), running::restartExited);
         }
         var until = System.nanoTime() + EFFECTS_MAX.toNanos();
-        var effects = effects(store, consumers);
+        var effects = effects(store, consumers, clocks);
         // A scheduled command that found its entity unavailable is repeated after a pause.
         while (effects.hasViolations() && System.nanoTime() < until) {
             running.restartExited();
             Thread.sleep(TICK.toMillis());
-            effects = effects(store, consumers);
+            effects = effects(store, consumers, clocks);
         }
         if (effects.events() > 0) console.print(effects.toString());
         return effects;
     }
 
-    private Effects effects(EventStore store, List<EventConsumer<?>> consumers) {
-        // With a wrong clock, a node cannot send commands at the right time.
-        var known = needed.contains(Needs.CLOCK) ? new KnownRevisions() : KnownRevisions.of(history);
+    private Effects effects(EventStore store, List<EventConsumer<?>> consumers, ClockFaults clocks) {
         var isLateFeed = PersistenceSettings.from(config).store().contains("cassandra:");
-        var scheduled = new ScheduledEffects(known, isLateFeed ? NOTICE_LATE_FEED : NOTICE);
+        var scheduled =
+                new ScheduledEffects(KnownRevisions.of(history), isLateFeed ? NOTICE_LATE_FEED : NOTICE, clocks);
         return Effects.of(entities, consumers, Journal.of(store), scheduled, plan.alwaysStoring()::contains);
     }
 

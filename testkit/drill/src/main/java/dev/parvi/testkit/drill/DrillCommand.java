@@ -17,8 +17,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +36,8 @@ import sun.misc.Signal;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "Kills, freezes, stops and isolates nodes, and makes their disk fail or lose power. At the end it",
+            "Kills, freezes, stops and isolates nodes, and makes their disk fail or lose power. Resets",
+            "consumers, restores the store, deletes entities and rolls out releases. At the end it",
             "repairs everything and compares the clients' answers with the journal. Some faults need root on",
             "Linux, and faults of the store need a server that the drill starts. Faults that are not possible",
             "are skipped and reported. Ctrl-C ends a drill early, with a verdict on the part that ran.",
@@ -149,10 +152,20 @@ public final class DrillCommand implements Callable<Integer> {
     private static void conclude(DrillResult result, Path report, ConsoleReporter console) {
         console.print("");
         console.print(result.sentence());
-        result.violations().stream().limit(SENTENCES_SHOWN).forEach(sentence -> console.print("  " + sentence));
+        examples(result.violations()).forEach(sentence -> console.print("  " + sentence));
         result.remarks().forEach(console::print);
         console.print("The report is " + report + ".");
         result.kept().forEach(kept -> console.print("Data and logs of the nodes are in " + kept + "."));
+    }
+
+    /** Returns the first violation of each kind, and further ones if there are few kinds. */
+    private static List<String> examples(List<String> violations) {
+        var firsts = new LinkedHashMap<String, String>();
+        violations.forEach(sentence -> firsts.putIfAbsent(sentence.split(":", 2)[0], sentence));
+        return Stream.concat(firsts.values().stream(), violations.stream())
+                .distinct()
+                .limit(Math.max(SENTENCES_SHOWN, firsts.size()))
+                .toList();
     }
 
     /** The first signal ends the drill early with a result, the second at once. The nodes end with this process. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -29,6 +30,9 @@ final class DrillOptions {
     private static final int SEEDS = 1_000_000;
     /** Entities of the samples with consumers. Their accepted commands always store an event, and they accept each scheduled command. */
     private static final List<String> SAMPLES = List.of("account", "reminder", "transfer");
+
+    /** The sample whose entities can be deleted. */
+    private static final String DELETABLE_SAMPLE = "playback";
 
     private static final Map<String, TestStore> SERVERS =
             Map.of("postgres", TestStore.POSTGRES, "cassandra", TestStore.CASSANDRA);
@@ -51,7 +55,7 @@ final class DrillOptions {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "Maximum number of requests a second, of all clients together. Default: 50 per client")
+            description = "Maximum number of random requests a second, of all clients together. Default: 50 per client")
     private @Nullable Integer rate;
 
     @Option(
@@ -68,7 +72,7 @@ final class DrillOptions {
             names = "--type",
             paramLabel = "TYPE",
             description =
-                    "Entity type to use. May be repeated. Default: all types of the jars, or account, reminder and transfer without jars")
+                    "Entity type to use. May be repeated. Default: all types of the jars, or account, playback, reminder and transfer without jars")
     private List<String> types = new ArrayList<>();
 
     @Option(
@@ -210,7 +214,8 @@ final class DrillOptions {
     /** Returns the chosen types. The default is all types of the given jars, or the sample entity if there are none. */
     private List<String> wanted(List<Entity<?, ?>> entities) {
         if (!types.isEmpty()) return types;
-        if (folders.isEmpty()) return SAMPLES;
+        if (folders.isEmpty())
+            return Stream.concat(SAMPLES.stream(), Stream.of(DELETABLE_SAMPLE)).toList();
         var ours = DrillOptions.class.getClassLoader();
         return entities.stream()
                 .filter(entity -> entity.getClass().getClassLoader() != ours)

@@ -2,6 +2,7 @@ package dev.parvi.testkit.drill;
 
 import com.google.protobuf.Message;
 import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
@@ -14,7 +15,6 @@ import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.testkit.history.Checker;
-import dev.parvi.testkit.history.Evidence;
 import dev.parvi.testkit.history.Journal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Checks that each event had its effects once. The consumers receive all stored events again, and their commands get the stored replies. Each
@@ -39,16 +40,24 @@ import java.util.function.Predicate;
  *
  * <p>A command that is not stored counts as rejected. If the consumer awaits it, or reports the rejection to another entity, this is found as a
  * violation. The requests are then known, so that {@link dev.parvi.testkit.history.Judge} can repeat them as well.
+ *
+ * <p>A deletion removes events and outcomes. What a deleted entity has caused or received is therefore not checked.
  */
 final class Effects implements Checker {
     private static final int WAIT_SECONDS = 10;
+    /** The start of a key that a consumer has made: its name, a revision, and the entity of this event. */
+    private static final Pattern CAUSE = Pattern.compile("[^/]+/\\d+/([^/]+/[^/]+)/");
 
     private final ScheduledEffects scheduled;
     private final Map<String, Stored> byKey = new HashMap<>();
     private final Map<String, Message> requests = new ConcurrentHashMap<>();
     private final List<String> violations = new ArrayList<>();
-    /** The key prefixes of commands that cannot be determined, because they depend on queries. */
+    /** The key prefixes of commands that cannot be determined, because they depend on queries or deleted entities. */
     private final Set<String> unclear = new HashSet<>();
+
+    private final Set<String> deleted = new HashSet<>();
+    /** The deleted entities whose events a consumer has received. */
+    private final Set<String> deletedSources = new HashSet<>();
 
     private long events;
 
@@ -75,7 +84,8 @@ final class Effects implements Checker {
                 read(journal, name, (revision, event) -> effects.add(name, revision, event));
         for (var consumer : consumers)
             for (var name : journal.entities(consumer.type().name()))
-                read(journal, name, (revision, event) -> effects.deliver(consumer, name, revision, event));
+                if (effects.deleted.contains(name)) effects.deletedSources.add(name);
+                else read(journal, name, (revision, event) -> effects.deliver(consumer, name, revision, event));
         effects.findOthers();
         scheduled.check(effects.byKey::get, isAccepted, effects.violations::add);
         return effects;
@@ -96,6 +106,7 @@ final class Effects implements Checker {
     }
 
     private void add(String entity, long revision, EventRecord event) {
+        if (CommandPipeline.isTombstone(event)) deleted.add(entity);
         var key = event.getOutcome().getIdempotencyKey();
         if (!event.hasOutcome() || Client.Key.isValid(key)) return;
         var stored = new Stored(entity, revision, event.getOutcome());
@@ -105,9 +116,9 @@ final class Effects implements Checker {
 
     private void deliver(EventConsumer<?> consumer, String entity, long revision, EventRecord event) {
         if (StoredEvents.message(consumer.type(), event) == null) return;
-        var hasAsked = new AtomicBoolean();
+        var isUnclear = new AtomicBoolean();
         EntityClient stored = command -> {
-            if (command.method().isQuery()) hasAsked.set(true);
+            if (command.method().isQuery() || deleted.contains(command.entity())) isUnclear.set(true);
             return CompletableFuture.completedFuture(outcomeOf(command));
         };
         var delivery =
@@ -116,14 +127,14 @@ final class Effects implements Checker {
             delivery.deliver();
             delivery.end().get(WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (Exception failure) {
-            if (!hasAsked.get())
+            if (!isUnclear.get())
                 violations.add(
                         consumer.name() + " has not completed " + entity + " revision " + revision + ": " + failure);
         }
         events++;
         for (var change : delivery.timers()) if (!change.isCancellation()) add(delivery.commandOf(change));
         scheduled.change(consumer.name(), delivery.timers());
-        if (!hasAsked.get()) return;
+        if (!isUnclear.get()) return;
         scheduled.forget(consumer.name(), entity);
         unclear.add(delivery.key() + "/");
     }
@@ -153,10 +164,18 @@ final class Effects implements Checker {
         byKey.forEach((key, stored) -> {
             // In the key of a scheduled command, the length of a name follows the revision.
             var cause = key.replaceFirst("@\\d+/", "/");
-            if (!requests.containsKey(key) && unclear.stream().noneMatch(cause::startsWith))
+            if (!requests.containsKey(key)
+                    && !mayHaveDeletedSource(cause)
+                    && unclear.stream().noneMatch(cause::startsWith))
                 violations.add(stored + " has the key \"" + key + "\", but no client and no consumer sends such a"
                         + " command");
         });
+    }
+
+    /** A key that the consumer's code has chosen does not name its source. */
+    private boolean mayHaveDeletedSource(String cause) {
+        var source = CAUSE.matcher(cause);
+        return source.lookingAt() ? deletedSources.contains(source.group(1)) : !deletedSources.isEmpty();
     }
 
     /** Returns the request of a consumer's command. */
@@ -189,10 +208,8 @@ final class Effects implements Checker {
     }
 
     @Override
-    public void check(Evidence evidence, Consumer<String> onViolation) {
-        // All are reported with the first entity, because clients may not have used the types of the others.
+    public void checkAll(Journal journal, Consumer<String> onViolation) {
         violations.forEach(onViolation);
-        violations.clear();
     }
 
     /** A stored command that no client sent. */

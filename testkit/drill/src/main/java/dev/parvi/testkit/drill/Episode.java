@@ -14,10 +14,19 @@ record Episode(FaultKind kind, List<Step> steps) {
         return steps.get(0).at();
     }
 
+    /** One thing that happens to the cluster. */
+    sealed interface Step {
+        /** Returns the time since the drill began. */
+        Duration at();
+    }
+
+    /** A fault, or its repair. */
+    record FaultStep(Duration at, Fault fault) implements Step {}
+
     /**
-     * One fault.
+     * A task of the operator.
      *
-     * @param at the time since the drill began
+     * @param seed determines its choices, such as the entities to delete
      */
-    record Step(Duration at, Fault fault) {}
+    record TaskStep(Duration at, Operator.Task task, long seed) implements Step {}
 }

@@ -3,6 +3,7 @@ package dev.parvi.testkit.drill;
 import dev.parvi.runtime.management.Json;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.Needs;
+import dev.parvi.testkit.drill.Operator.Task;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -49,7 +50,11 @@ enum FaultKind {
     REORDER("packets between two nodes are reordered", 2, Needs.PACKETS, FaultKind::reorder),
     CORRUPT("bits flip in packets between two nodes", 2, Needs.PACKETS, FaultKind::corrupt),
     STORE_OUTAGE("the store stops, and starts again", 1, Needs.STORE, FaultKind::storeOutage),
-    STORE_FREEZE("the store is frozen", 1, Needs.STORE, FaultKind::storeFrozen);
+    STORE_FREEZE("the store is frozen", 1, Needs.STORE, FaultKind::storeFrozen),
+    RESET("consumers are reset to the first event", 1, Needs.NODES, script -> performed(script, Task.RESET)),
+    RESTORE("the store is exported and imported into a new one", 1, Needs.NODES, FaultKind::restored),
+    DELETE("entities are deleted while clients use them", 1, Needs.NODES, script -> performed(script, Task.DELETE)),
+    RELEASE("nodes restart with a higher version, one after the other", 2, Needs.NODES, FaultKind::released);
 
     private final String description;
     private final int nodesMin;
@@ -295,6 +300,24 @@ enum FaultKind {
         script.pause(3, 15);
         script.then(Fault.thawStore());
         script.pause(3, 5);
+    }
+
+    private static void performed(Script script, Task task) {
+        script.then(task);
+        script.pause(3, 8);
+    }
+
+    private static void restored(Script script) {
+        script.names().forEach(script::terminate);
+        script.then(Task.RESTORE);
+        script.pause(4, 6);
+        restartAll(script);
+        performed(script, Task.RESET);
+    }
+
+    private static void released(Script script) {
+        script.then(Task.RELEASE);
+        rolled(script);
     }
 
     private static String side(Script script, int from, int to) {

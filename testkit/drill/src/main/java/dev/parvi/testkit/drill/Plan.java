@@ -2,7 +2,9 @@ package dev.parvi.testkit.drill;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import dev.parvi.http.signin.SecuritySettings;
 import dev.parvi.http.tls.TlsSettings;
+import dev.parvi.runtime.NodeSettings;
 import dev.parvi.testkit.cluster.TestStore;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +46,21 @@ record Plan(
     /** Returns whether the store is a file in this drill's folder. */
     boolean hasFileOfItsOwn() {
         return idPrefix.isEmpty() && server == null;
+    }
+
+    /** Returns whether clients make {@link Transfers}. They need the samples, and rules for access would reject them. */
+    boolean hasTransfers() {
+        var bank = List.of("account", "transfer");
+        return alwaysStoring.containsAll(bank)
+                && requests.typeNames().containsAll(bank)
+                && requests.isGenerated()
+                && NodeSettings.from(config).runsConsumers()
+                && SecuritySettings.from(config).clients() == SecuritySettings.Access.OPEN;
+    }
+
+    /** Returns whether the management port can be used without sign-in. */
+    boolean hasOpenManagement() {
+        return SecuritySettings.from(config).operators() == SecuritySettings.Access.OPEN;
     }
 
     /** Returns the scheme of the nodes' URLs for clients. */

@@ -32,6 +32,11 @@ final class Report {
             "replay",
                     "Every entity can be replayed from the start and from a snapshot, and its repeated commands produce the stored events");
 
+    private static final Map<String, String> CHECKS_OF_TRANSFERS = Map.of(
+            "money", "The accounts of the transfers have what clients paid in",
+            "outcome", "A completed transfer has one withdrawal and one deposit, and a refused one has neither",
+            "process", "Every transfer has ended");
+
     private static final int SHOWN_OF_A_KIND = 4;
 
     private final DrillResult result;
@@ -130,11 +135,12 @@ final class Report {
         result.verdict()
                 .violations()
                 .forEach((name, count) -> add("<tr class=\"" + (count == 0 ? "good" : "bad")
-                        + "\"><td>" + escaped(name) + "</td><td>" + escaped(CHECKS.getOrDefault(name, ""))
+                        + "\"><td>" + escaped(name) + "</td><td>"
+                        + escaped(CHECKS.getOrDefault(name, CHECKS_OF_TRANSFERS.getOrDefault(name, "")))
                         + "</td><td class=\"n\">"
                         + number(count) + "</td></tr>\n"));
         add("<tr class=\"" + (result.failures().isEmpty() ? "good" : "bad")
-                + "\"><td>repair</td><td>After each repair all nodes are ready again</td><td class=\"n\">"
+                + "\"><td>repair</td><td>Operations succeed, and after each repair all nodes are ready again</td><td class=\"n\">"
                 + result.failures().size() + "</td></tr>\n</table>\n</section>\n");
     }
 

@@ -22,8 +22,10 @@ final class Requests {
     private final List<Template> queries = new ArrayList<>();
     private final List<String> omitted = new ArrayList<>();
     private final RequestMaker maker;
+    private final boolean isGenerated;
 
-    private Requests(List<EntityType<?, ?>> types) {
+    private Requests(List<EntityType<?, ?>> types, boolean isGenerated) {
+        this.isGenerated = isGenerated;
         this.types = types;
         this.maker = new RequestMaker(Rules.of(
                 types.stream()
@@ -49,7 +51,7 @@ final class Requests {
             if (!there.contains(name))
                 throw StartFailure.usage(
                         "There is no entity type \"" + name + "\"; there is " + String.join(", ", there) + ".");
-        var requests = new Requests(types);
+        var requests = new Requests(types, sends.isEmpty());
         types.forEach(requests::addMethods);
         if (!sends.isEmpty()) {
             requests.commands.clear();
@@ -122,6 +124,18 @@ final class Requests {
         return types.stream().map(EntityType::name).toList();
     }
 
+    List<String> deletableTypeNames() {
+        return types.stream()
+                .filter(type -> type.deletion().isPresent())
+                .map(EntityType::name)
+                .toList();
+    }
+
+    /** Returns whether the drill chooses the commands, and not the user. */
+    boolean isGenerated() {
+        return isGenerated;
+    }
+
     /** Returns the methods that are not called because they have a path template of their own. */
     List<String> omitted() {
         return List.copyOf(omitted);
@@ -183,5 +197,13 @@ final class Requests {
      * @param method the name in the {@code .proto}
      * @param path the name in the URL
      */
-    record Request(String type, String method, String path, String json) {}
+    record Request(String type, String method, String path, String json) {
+        static Request deletion(String type) {
+            return new Request(type, EntityType.DELETION, "", "");
+        }
+
+        boolean isDeletion() {
+            return method.equals(EntityType.DELETION);
+        }
+    }
 }

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -54,11 +53,6 @@ record Schedule(List<Episode> episodes) {
         return Arrays.stream(FaultKind.values())
                 .filter(kind -> kind.fits(nodes) && allowed.contains(kind.needs()))
                 .toList();
-    }
-
-    /** Returns the kinds of faults that fit the cluster's size but that this machine does not support. */
-    static List<FaultKind> skipped(int nodes, Set<Needs> allowed) {
-        return kinds(nodes, EnumSet.complementOf(EnumSet.copyOf(allowed)));
     }
 
     private static List<FaultKind> shuffled(List<FaultKind> kinds, Random random) {

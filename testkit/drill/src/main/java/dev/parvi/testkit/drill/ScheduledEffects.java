@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ScheduledEffects {
     private final KnownRevisions known;
     private final Duration notice;
+    private final ClockFaults clockFaults;
     private final Map<String, Map<String, Scheduled>> pending = new HashMap<>();
     private final List<Scheduled> all = new ArrayList<>();
     private int effective;
@@ -27,7 +28,8 @@ final class ScheduledEffects {
     /**
      * @param notice the time that a cancellation needs to be effective
      */
-    ScheduledEffects(KnownRevisions known, Duration notice) {
+    ScheduledEffects(KnownRevisions known, Duration notice, ClockFaults clockFaults) {
+        this.clockFaults = clockFaults;
         this.known = known;
         this.notice = notice;
     }
@@ -77,9 +79,11 @@ final class ScheduledEffects {
     private void check(Scheduled scheduled, Effects.Stored effect, Consumer<String> onViolation) {
         effective++;
         var stored = known.timeOf(effect.entity(), effect.revision());
-        if (effect.time().isBefore(scheduled.time()) || stored.isBefore(scheduled.time()))
+        var since = known.notBefore(scheduled.change.entity(), scheduled.change.revision());
+        var hadRightClocks = !clockFaults.overlap(since, scheduled.time());
+        if (effect.time().isBefore(scheduled.time()) || hadRightClocks && stored.isBefore(scheduled.time()))
             onViolation.accept(scheduled + " has taken effect too early, at revision " + effect.revision());
-        if (scheduled.endedBy == 0) return;
+        if (scheduled.endedBy == 0 || !hadRightClocks) return;
         var ended = known.timeOf(scheduled.change.entity(), scheduled.endedBy);
         if (ended.isBefore(scheduled.time().minus(notice)))
             onViolation.accept(scheduled + " has taken effect at revision " + effect.revision()

@@ -39,7 +39,11 @@ final class Script {
     }
 
     void then(Fault fault) {
-        steps.add(new Episode.Step(now, fault));
+        steps.add(new Episode.FaultStep(now, fault));
+    }
+
+    void then(Operator.Task task) {
+        steps.add(new Episode.TaskStep(now, task, random.nextLong()));
     }
 
     void restart(List<String> nodes) {

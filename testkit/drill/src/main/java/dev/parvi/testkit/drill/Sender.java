@@ -1,6 +1,9 @@
 package dev.parvi.testkit.drill;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Struct;
+import com.google.protobuf.util.JsonFormat;
 import dev.parvi.runtime.ask.SignedInClient;
 import java.io.IOException;
 import java.net.URI;
@@ -15,6 +18,7 @@ import java.util.regex.Pattern;
 /** Sends one request to one node and classifies the answer. */
 final class Sender {
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(6);
+    private static final Duration MANAGEMENT_MAX = Duration.ofMinutes(1);
     private static final String ASKED_SECONDS = "5";
     private static final Set<Integer> LATER = Set.of(408, 501, 503);
     private static final Pattern CODE = Pattern.compile("\"code\"\\s*:\\s*\"([^\"]*)\"");
@@ -27,13 +31,15 @@ final class Sender {
 
     /** Sends a command, or a query if the key is empty. */
     Answer ask(String node, Requests.Request request, String id, String key) {
-        var asked = HttpRequest.newBuilder(URI.create(node + '/' + request.type() + '/' + id + '/' + request.path()))
+        var entity = node + '/' + request.type() + '/' + id;
+        var asked = HttpRequest.newBuilder(URI.create(request.isDeletion() ? entity : entity + '/' + request.path()))
                 .timeout(ATTEMPT_MAX)
                 .header("Content-Type", "application/json")
                 // The binary reply can be compared with the stored one byte by byte.
                 .header("Accept", "application/protobuf, application/problem+json")
-                .header("Request-Timeout", ASKED_SECONDS)
-                .POST(HttpRequest.BodyPublishers.ofString(request.json()));
+                .header("Request-Timeout", ASKED_SECONDS);
+        if (request.isDeletion()) asked.DELETE();
+        else asked.POST(HttpRequest.BodyPublishers.ofString(request.json()));
         if (!key.isEmpty()) asked.header("Idempotency-Key", key);
         return send(asked);
     }
@@ -41,9 +47,18 @@ final class Sender {
     /** Asks for the outcome of a command. */
     Answer outcome(String node, String type, String id, String key) {
         var path = '/' + type + '/' + id + "/commands/" + URLEncoder.encode(key, StandardCharsets.UTF_8);
-        return send(HttpRequest.newBuilder(URI.create(node + path))
-                .timeout(ATTEMPT_MAX)
-                .header("Request-Timeout", ASKED_SECONDS));
+        return get(node + path);
+    }
+
+    Answer get(String url) {
+        return send(
+                HttpRequest.newBuilder(URI.create(url)).timeout(ATTEMPT_MAX).header("Request-Timeout", ASKED_SECONDS));
+    }
+
+    /** Sends a GET to a management port, or a POST if there is a body. Such requests may have to read much of the store. */
+    Answer manage(String url, String body) {
+        var request = HttpRequest.newBuilder(URI.create(url)).timeout(MANAGEMENT_MAX);
+        return send(body.isEmpty() ? request : request.POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
     /** Opens the stream of an entity's events after this revision. */
@@ -107,6 +122,17 @@ final class Sender {
 
         ByteString reply() {
             return ByteString.copyFrom(body);
+        }
+
+        /** Parses the body as a JSON object. */
+        Struct json() {
+            try {
+                var object = Struct.newBuilder();
+                JsonFormat.parser().merge(new String(body, StandardCharsets.UTF_8), object);
+                return object.build();
+            } catch (InvalidProtocolBufferException unreadable) {
+                throw new IllegalStateException("an answer is not JSON: " + unreadable.getMessage(), unreadable);
+            }
         }
 
         /** Returns a short text for messages, such as {@code 409 failed-precondition}. */

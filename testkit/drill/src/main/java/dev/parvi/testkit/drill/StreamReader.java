@@ -61,8 +61,8 @@ final class StreamReader implements Runnable {
     public void run() {
         while (!isOver && !isForbidden) {
             try {
-                follow(nodes.choose(random));
                 Thread.sleep(PAUSE.toMillis());
+                follow(nodes.choose(random));
             } catch (IOException | UncheckedIOException broken) {
                 receivedNanos = System.nanoTime();
             } catch (InterruptedException over) {

@@ -5,7 +5,12 @@ import dev.parvi.testkit.history.History;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** All clients and stream readers of a drill. The total number of commands is limited, so clients of a longer drill send less often. */
 final class Workload {
@@ -20,9 +25,12 @@ final class Workload {
     private final Sender sender;
     private final List<Thread> clients = new CopyOnWriteArrayList<>();
     private final List<StreamReader> readers = new ArrayList<>();
+    /** The requests that do not follow from their keys. */
+    private final Map<Client.Key, Requests.Request> remembered = new ConcurrentHashMap<>();
+
+    private final CountDownLatch ended = new CountDownLatch(1);
     private final Duration interval;
     private int numbers;
-    private volatile boolean isRunning = true;
     private volatile boolean hasGivenUp;
 
     Workload(Plan plan, History history, Nodes nodes, Tally tally, Sender sender) {
@@ -36,8 +44,7 @@ final class Workload {
     }
 
     void start() {
-        for (; numbers < plan.clients(); numbers++)
-            clients.add(started(new Client(this, numbers), "client-" + numbers));
+        while (numbers < plan.clients()) startClient(Client::run);
         var types = plan.requests().typeNames();
         for (var number = 0; number < READERS; number++) {
             var type = types.get(number % types.size());
@@ -46,6 +53,26 @@ final class Workload {
             readers.add(reader);
             started(reader, "reader-" + number);
         }
+    }
+
+    /** Starts further clients, which make transfers. */
+    Transfers startTransfers() {
+        var transfers = new Transfers(this);
+        for (var n = 0; n < Transfers.CLIENTS; n++) {
+            var index = n;
+            startClient(client -> transfers.run(client, index));
+        }
+        return transfers;
+    }
+
+    /** Starts a further client, which deletes this entity. For use by one thread. */
+    void delete(String type, String id) {
+        startClient(client -> client.send(id, Requests.Request.deletion(type)));
+    }
+
+    private void startClient(Consumer<Client> work) {
+        var client = new Client(this, numbers);
+        clients.add(started(() -> work.accept(client), "client-" + numbers++));
     }
 
     private static Thread started(Runnable work, String name) {
@@ -61,15 +88,12 @@ final class Workload {
      */
     void sendBurst(String node) {
         nodes.clearFailures();
-        for (var end = numbers + BURST_SIZE; numbers < end && isRunning; numbers++) {
-            var client = new Client(this, numbers);
-            clients.add(started(() -> client.sendOnce(node), "client-" + numbers));
-        }
+        for (var n = 0; n < BURST_SIZE && isRunning(); n++) startClient(client -> client.sendOnce(node));
     }
 
     /** Stops new requests. Open commands are retried until their outcome is known. */
     void end() {
-        isRunning = false;
+        ended.countDown();
         nodes.clearFailures();
     }
 
@@ -87,8 +111,15 @@ final class Workload {
         return readers;
     }
 
+    /** Keeps a request that {@link #requestOf} could not rebuild. */
+    void remember(Client.Key key, Requests.Request request) {
+        remembered.put(key, request);
+    }
+
     /** Rebuilds the request of the command with this key from the seed. */
     Message requestOf(String key) {
+        var known = remembered.get(Client.Key.of(key));
+        if (known != null) return plan.requests().toMessage(known);
         var choice = Client.Choice.of(plan, Client.randomOf(plan.seed(), Client.Key.of(key)));
         return plan.requests().toMessage(choice.request());
     }
@@ -103,7 +134,16 @@ final class Workload {
     }
 
     boolean isRunning() {
-        return isRunning;
+        return ended.getCount() > 0;
+    }
+
+    /** Waits for this time, or until the workload ends. */
+    void pause(Duration time) {
+        try {
+            ended.await(time.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     boolean hasGivenUp() {

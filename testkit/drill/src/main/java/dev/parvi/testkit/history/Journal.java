@@ -1,8 +1,12 @@
 package dev.parvi.testkit.history;
 
+import com.google.protobuf.Message;
+import dev.parvi.entity.Entity;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.EventRecord;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The stored events, read after the run: a history is checked against them. Implemented by event stores and by anything else that can list
@@ -27,6 +31,18 @@ public interface Journal {
      */
     default Set<String> entities(String type) {
         return Set.of();
+    }
+
+    /**
+     * Replays all stored entities of a type, and returns their states by id. Deleted entities are left out, and so are those that cannot be
+     * replayed, which the checker {@code replay} reports.
+     */
+    default <S extends Message> Map<String, S> states(Entity<S, ?> entity) {
+        var states = new TreeMap<String, S>();
+        for (var name : entities(entity.type().name()))
+            Rerun.state(entity, name, this)
+                    .ifPresent(state -> states.put(name.substring(name.indexOf('/') + 1), state));
+        return states;
     }
 
     /** Receives the events of one entity. */

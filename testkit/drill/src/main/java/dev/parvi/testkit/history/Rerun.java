@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,15 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
     static <S extends Message, E extends Message> Rerun<S, E> of(
             Entity<S, E> entity, String name, long head, Requests requests, Consumer<String> onViolation) {
         return new Rerun<>(entity, name, head, requests, onViolation);
+    }
+
+    /** Returns the state of the entity, unless it is deleted or cannot be replayed. */
+    static <S extends Message, E extends Message> Optional<S> state(Entity<S, E> entity, String name, Journal journal) {
+        var rerun = of(entity, name, 0, (of, method, key) -> Optional.empty(), violation -> {});
+        journal.read(name, rerun);
+        return rerun.stuck != null || rerun.replayed.isDeleted()
+                ? Optional.empty()
+                : Optional.of(rerun.replayed.state());
     }
 
     @Override

@@ -53,6 +53,7 @@ final class Trial {
                     streamsByEntity.getOrDefault(entity, List.of()),
                     journal,
                     this::addressee));
+        for (var checker : checkers) checker.checkAll(journal, sentence -> onViolation(checker.name(), sentence));
         return new Verdict(counts(operations, streams), violations, sentences);
     }
 

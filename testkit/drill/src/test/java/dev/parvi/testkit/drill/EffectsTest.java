@@ -8,6 +8,9 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.Tombstone;
+import dev.parvi.testkit.drill.DrillLog.LogEntry;
+import dev.parvi.testkit.history.Checker;
 import dev.parvi.testkit.history.History;
 import dev.parvi.testkit.history.Journal;
 import dev.parvi.testkit.history.Judge;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Tests that missing and surplus effects of a consumer are detected. */
@@ -32,6 +36,7 @@ class EffectsTest {
 
     private final InMemoryJournal journal = new InMemoryJournal();
     private final KnownRevisions known = new KnownRevisions();
+    private ClockFaults clocks = ClockFaults.NONE;
 
     @Test
     void each_event_with_one_effect_passes() {
@@ -131,12 +136,76 @@ class EffectsTest {
                 .startsWith("effect: " + TIMER + " has taken effect at revision 1, although a client knew");
     }
 
+    @Test
+    void a_wrong_clock_excuses_only_commands_that_were_waiting_at_that_time() {
+        turn("timer", "c1-1");
+        journal.append("copies", TIMER_KEY, TIME);
+        known.addSent("gadget/timer", 1, TIME.minusSeconds(10));
+        known.add("gadget/copies", 1, TIME.minusSeconds(1));
+
+        clocks = wrongClock(-60, -12);
+        assertThat(violations()).isEmpty();
+        clocks = wrongClock(-60, -30);
+        assertThat(violations()).singleElement().asString().contains("too early");
+        clocks = wrongClock(1, 30);
+        assertThat(violations()).singleElement().asString().contains("too early");
+    }
+
+    @Test
+    void the_effects_of_a_deleted_entity_are_accepted_but_no_others() {
+        journal.delete("a");
+        turn("copies", KEY.formatted(1));
+        assertThat(violations()).isEmpty();
+
+        turn("copies", "copier/1/gadget/b/0/gadget/copies");
+        assertThat(violations()).singleElement().asString().contains("copier/1/gadget/b");
+    }
+
+    @Test
+    void commands_to_a_deleted_entity_need_no_outcome() {
+        turn("a", "c1-1");
+        journal.delete("copies");
+
+        assertThat(violations()).isEmpty();
+    }
+
+    @Test
+    void a_checker_of_the_user_gets_the_states_of_all_entities_that_exist() {
+        turn("a", "c1-1");
+        turn("a", "c1-2");
+        turn("b", "c1-3");
+        journal.delete("c");
+        var checker = new Checker() {
+            @Override
+            public String name() {
+                return "turns";
+            }
+
+            @Override
+            public void checkAll(Journal stored, Consumer<String> onViolation) {
+                stored.states(new Gadget()).forEach((id, state) -> onViolation.accept(id + " " + state.getTurns()));
+            }
+        };
+
+        assertThat(Judge.of().with(checker).judge(new History(), journal).sentences())
+                .containsExactly("turns: a 2", "turns: b 1");
+    }
+
+    /** The times are seconds after {@link #TIME}. */
+    private static ClockFaults wrongClock(int from, int to) {
+        return ClockFaults.of(
+                List.of(
+                        new LogEntry(Duration.ofSeconds(from), "jump A PT1H", DrillLog.Type.FAULT, ""),
+                        new LogEntry(Duration.ofSeconds(to), "right A", DrillLog.Type.FAULT, "")),
+                TIME);
+    }
+
     private void turn(String id, String key) {
         journal.append(id, key, TIME.minusSeconds(10));
     }
 
     private List<String> violations() {
-        var scheduled = new ScheduledEffects(known, NOTICE);
+        var scheduled = new ScheduledEffects(known, NOTICE, clocks);
         var effects = Effects.of(List.of(new Gadget()), List.of(new Copier()), journal, scheduled, type -> true);
         var history = new History();
         history.command("client", "gadget", "a", "Turn", "c9-9").refused();
@@ -179,6 +248,14 @@ class EffectsTest {
                     .decide(command, time)
                     .fold(answer -> List.<EventRecord>of(), CommandPipeline.Decision.Append::events);
             events.computeIfAbsent("gadget/" + id, name -> new ArrayList<>()).addAll(stored);
+        }
+
+        /** Leaves a tombstone only. */
+        void delete(String id) {
+            var tombstone = EventRecord.newBuilder()
+                    .setType(Tombstone.getDescriptor().getFullName())
+                    .build();
+            events.put("gadget/" + id, List.of(tombstone));
         }
 
         @Override

@@ -56,7 +56,7 @@ class ScheduleTest {
     void faults_only_affect_nodes_of_the_cluster(@ForAll long seed, @ForAll @IntRange(min = 1, max = 9) int nodes) {
         for (var episode : schedule(seed, 900, nodes, ALL).episodes()) {
             var names = TestCluster.names(episode.kind() == FaultKind.SCALE ? nodes + 2 : nodes);
-            for (var step : episode.steps())
+            for (var step : faults(episode))
                 if (step.fault().needs() != Needs.STORE) assertThat(names).containsAll(named(step.fault()));
         }
     }
@@ -66,12 +66,12 @@ class ScheduleTest {
         var schedule = schedule(seed, 600, nodes, EnumSet.of(Needs.NODES, Needs.PROCESSES));
         assertThat(schedule.episodes()).isNotEmpty();
         for (var episode : schedule.episodes())
-            for (var step : episode.steps()) assertThat(step.fault().needs()).isIn(Needs.NODES, Needs.PROCESSES);
+            for (var step : faults(episode)) assertThat(step.fault().needs()).isIn(Needs.NODES, Needs.PROCESSES);
     }
 
     @Test
     void skipped_faults_are_reported() {
-        assertThat(Schedule.skipped(3, EnumSet.of(Needs.NODES, Needs.PROCESSES)))
+        assertThat(skipped(3, EnumSet.of(Needs.NODES, Needs.PROCESSES)))
                 .containsExactly(
                         FaultKind.STARVE,
                         FaultKind.MINORITY,
@@ -91,7 +91,7 @@ class ScheduleTest {
                         FaultKind.CORRUPT,
                         FaultKind.STORE_OUTAGE,
                         FaultKind.STORE_FREEZE);
-        assertThat(Schedule.skipped(
+        assertThat(skipped(
                         2,
                         EnumSet.of(
                                 Needs.NODES,
@@ -102,9 +102,9 @@ class ScheduleTest {
                                 Needs.PACKETS,
                                 Needs.STORE)))
                 .containsExactly(FaultKind.APART, FaultKind.ONE_WAY, FaultKind.LOSS, FaultKind.FLAP);
-        assertThat(Schedule.skipped(4, EnumSet.complementOf(EnumSet.of(Needs.PACKETS))))
+        assertThat(skipped(4, EnumSet.complementOf(EnumSet.of(Needs.PACKETS))))
                 .containsExactly(FaultKind.DELAY, FaultKind.REORDER, FaultKind.CORRUPT);
-        assertThat(Schedule.skipped(3, ALL)).isEmpty();
+        assertThat(skipped(3, ALL)).isEmpty();
     }
 
     /** Half an hour is a typical duration of a drill. */
@@ -128,7 +128,7 @@ class ScheduleTest {
 
     /** Returns the faults that are still active at the end of the episode. */
     private static Set<String> brokenBy(Episode episode, Set<String> broken) {
-        for (var step : episode.steps()) {
+        for (var step : faults(episode)) {
             var verb = step.fault().toString().split(" ")[0];
             switch (verb) {
                 case "kill", "terminate", "freeze", "starve", "exhaust", "jump", "stop", "add" ->
@@ -154,7 +154,33 @@ class ScheduleTest {
     }
 
     private static Fault last(Episode episode) {
-        return episode.steps().get(episode.steps().size() - 1).fault();
+        var faults = faults(episode);
+        return faults.get(faults.size() - 1).fault();
+    }
+
+    private static List<Episode.FaultStep> faults(Episode episode) {
+        return episode.steps().stream()
+                .filter(Episode.FaultStep.class::isInstance)
+                .map(Episode.FaultStep.class::cast)
+                .toList();
+    }
+
+    private static List<FaultKind> skipped(int nodes, Set<Needs> allowed) {
+        var possible = Schedule.kinds(nodes, allowed);
+        return Schedule.kinds(nodes, ALL).stream()
+                .filter(kind -> !possible.contains(kind))
+                .toList();
+    }
+
+    @Test
+    void a_restore_happens_while_no_node_runs_and_ends_with_a_reset() {
+        var script = new Script(new Random(1), 2, Duration.ZERO);
+        FaultKind.RESTORE.write(script);
+        assertThat(script.toEpisode(FaultKind.RESTORE).steps())
+                .map(step -> step instanceof Episode.FaultStep failing
+                        ? failing.fault().toString().split(" ")[0]
+                        : ((Episode.TaskStep) step).task().name())
+                .containsExactly("terminate", "terminate", "RESTORE", "restart", "RESET");
     }
 
     private static Set<String> named(Fault fault) {
@@ -167,7 +193,7 @@ class ScheduleTest {
     void an_episode_is_printed_in_its_notation() {
         var frozen = new Script(new Random(1), 3, Duration.ofSeconds(5));
         FaultKind.FREEZE_AND_CUT.write(frozen);
-        var notation = frozen.toEpisode(FaultKind.FREEZE_AND_CUT).steps().stream()
+        var notation = faults(frozen.toEpisode(FaultKind.FREEZE_AND_CUT)).stream()
                 .map(step -> step.fault().toString())
                 .toList();
         var stale = notation.get(0).substring("freeze ".length());

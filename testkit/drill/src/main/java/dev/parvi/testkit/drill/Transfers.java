@@ -1,0 +1,199 @@
+package dev.parvi.testkit.drill;
+
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import dev.parvi.testkit.drill.Books.Order;
+import dev.parvi.testkit.drill.Sender.Meaning;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Clients that use the samples {@code account} and {@code transfer} as the customers of a bank do, with entities that no other client uses.
+ *
+ * <p>Each transfer has a payer of its own. Half of the payers get money only after their transfer was refused: a refusal that is decided a
+ * second time then takes this money.
+ */
+final class Transfers {
+    static final int CLIENTS = 8;
+
+    private static final int TRANSFERS_MAX = 2_000;
+    private static final int PAYEES = 5;
+    /** The number of random requests that a client may send in the time of one transfer. */
+    private static final int REQUESTS_EACH = 100;
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration READ_MAX = Duration.ofSeconds(90);
+
+    private final Workload workload;
+    private final Plan plan;
+    private final AtomicLong paidIn = new AtomicLong();
+    /** The acknowledged transfers, with the final status that their clients saw, or an empty string. */
+    private final Map<Order, String> started = new ConcurrentSkipListMap<>(Comparator.comparingLong(Order::amount));
+
+    Transfers(Workload workload) {
+        this.workload = workload;
+        this.plan = workload.plan();
+    }
+
+    /**
+     * Makes one transfer after the other, until the workload ends.
+     *
+     * @param index from 0 to {@value #CLIENTS}, exclusive
+     */
+    void run(Client client, int index) {
+        var interval = Collections.max(List.of(
+                plan.interval().multipliedBy(REQUESTS_EACH),
+                plan.duration().multipliedBy(CLIENTS).dividedBy(TRANSFERS_MAX)));
+        // Clients take turns, so that short faults meet a transfer too.
+        workload.pause(interval.multipliedBy(index).dividedBy(CLIENTS));
+        for (var number = index + 1; workload.isRunning(); number += CLIENTS) {
+            var begun = System.nanoTime();
+            transfer(client, number);
+            workload.pause(interval.minusNanos(System.nanoTime() - begun));
+        }
+    }
+
+    private void transfer(Client client, int number) {
+        var prefix = plan.idPrefix();
+        var order = new Order(
+                prefix + "order-" + number, prefix + "payer-" + number, prefix + "payee-" + number % PAYEES, number);
+        var random = Client.randomOf(plan.seed(), new Client.Key(-1, number));
+        var funding = Funding.CHOICES.get(random.nextInt(Funding.CHOICES.size()));
+        if (funding == Funding.BEFORE && !fund(client, order)) return;
+        var json = "{\"from\":\"" + order.payer() + "\",\"to\":\"" + order.payee() + "\",\"amount\":" + number + "}";
+        if (!client.send(order.id(), new Requests.Request("transfer", "Start", "start", json))) return;
+        started.put(order, "");
+        if (funding == Funding.MEANWHILE) fund(client, order);
+        var end = awaitEnd(order, random);
+        started.put(order, end);
+        if (funding == Funding.AFTER && !end.isEmpty()) fund(client, order);
+    }
+
+    private boolean fund(Client client, Order order) {
+        // Enough for a second withdrawal, which would otherwise be rejected and leave no trace.
+        var amount = 2 * order.amount();
+        var deposit = new Requests.Request("account", "Deposit", "deposit", "{\"amount\":" + amount + "}");
+        var isAcknowledged = client.send(order.payer(), deposit);
+        if (isAcknowledged) paidIn.addAndGet(amount);
+        return isAcknowledged;
+    }
+
+    /** Returns the final status, or an empty string if the workload ends first. */
+    private String awaitEnd(Order order, Random random) {
+        while (workload.isRunning()) {
+            workload.pause(POLL_INTERVAL);
+            var answer = get("/transfer/" + order.id(), random);
+            var status = answer.meaning() == Meaning.DONE ? text(answer.json(), "status") : "";
+            if (status.equals(Books.COMPLETED) || status.equals(Books.REFUSED)) return status;
+        }
+        return "";
+    }
+
+    private Sender.Answer get(String path, Random random) {
+        var nodes = workload.nodes();
+        var node = nodes.choose(random);
+        var answer = workload.sender().get(nodes.url(node) + path);
+        if (answer.meaning() != Meaning.DONE) nodes.avoid(node);
+        return answer;
+    }
+
+    /**
+     * Reads all transfers and their accounts over HTTP. Throws an {@link IllegalStateException} if one cannot be read.
+     *
+     * @param repair starts nodes that have ended
+     */
+    Books read(UnhandledEvents.Repair repair) throws InterruptedException {
+        var reading = new Reading(repair);
+        var transfers = new ArrayList<Books.Transfer>();
+        var accounts = new TreeMap<String, Books.Account>();
+        for (var entry : started.entrySet()) {
+            var order = entry.getKey();
+            transfers.add(new Books.Transfer(order, entry.getValue(), reading.ends(order.id())));
+            for (var id : List.of(order.payer(), order.payee()))
+                if (!accounts.containsKey(id)) accounts.put(id, reading.account(id));
+        }
+        return new Books(paidIn.get(), transfers, accounts);
+    }
+
+    private static Value field(Struct object, String name) {
+        return object.getFieldsOrDefault(name, Value.getDefaultInstance());
+    }
+
+    private static String text(Struct object, String name) {
+        return field(object, name).getStringValue();
+    }
+
+    /** JSON has 64-bit numbers as strings, and leaves out 0. */
+    private static long number(Struct object, String name) {
+        var text = text(object, name);
+        return text.isEmpty() ? 0 : Long.parseLong(text);
+    }
+
+    /** When the payer of a transfer gets money. */
+    private enum Funding {
+        BEFORE,
+        MEANWHILE,
+        AFTER;
+
+        static final List<Funding> CHOICES = List.of(BEFORE, MEANWHILE, AFTER, AFTER);
+    }
+
+    /** The queries after the drill. */
+    private final class Reading {
+        private final UnhandledEvents.Repair repair;
+        private final Random random = new Random(plan.seed());
+
+        Reading(UnhandledEvents.Repair repair) {
+            this.repair = repair;
+        }
+
+        List<String> ends(String transfer) throws InterruptedException {
+            return events("/transfer/" + transfer).stream()
+                    .filter(event -> event.containsFields("ended"))
+                    .map(event -> text(field(event, "ended").getStructValue(), "status"))
+                    .toList();
+        }
+
+        Books.Account account(String id) throws InterruptedException {
+            var changes = events("/account/" + id).stream()
+                    .map(event -> amount(event, "deposited") - amount(event, "withdrawn"))
+                    .toList();
+            return new Books.Account(number(json("/account/" + id), "balance"), changes);
+        }
+
+        private long amount(Struct event, String kind) {
+            return number(field(event, kind).getStructValue(), "amount");
+        }
+
+        private List<Struct> events(String entity) throws InterruptedException {
+            var events = new ArrayList<Struct>();
+            while (true) {
+                var page = field(json(entity + "/events?after=" + events.size()), "events")
+                        .getListValue();
+                if (page.getValuesCount() == 0) return events;
+                for (var each : page.getValuesList())
+                    events.add(field(each.getStructValue(), "event").getStructValue());
+            }
+        }
+
+        private Struct json(String path) throws InterruptedException {
+            var until = System.nanoTime() + READ_MAX.toNanos();
+            while (true) {
+                var answer = get(path, random);
+                if (answer.meaning() == Meaning.DONE) return answer.json();
+                if (answer.meaning() == Meaning.REFUSED || System.nanoTime() > until)
+                    throw new IllegalStateException("GET " + path + " got " + answer.summary());
+                repair.run();
+                Thread.sleep(POLL_INTERVAL.toMillis());
+            }
+        }
+    }
+}
