@@ -7,6 +7,7 @@ import dev.parvi.entity.CommandPipeline.Limits;
 import dev.parvi.entity.CommandPipeline.Unreplayable;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.Origin;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.history.Judge.Requests;
 import java.time.Duration;
@@ -148,7 +149,8 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
                 Instant.MAX,
                 last.getPrincipal(),
                 last.getTrace());
-        return decided.decide(again, Instant.ofEpochMilli(last.getTimeMillis()))
+        var origin = outcome.hasOrigin() ? new Origin(outcome.getOrigin()) : Origin.UNKNOWN;
+        return decided.decide(again.withOrigin(origin), Instant.ofEpochMilli(last.getTimeMillis()))
                 .fold(answer -> List.of(), Decision.Append::events);
     }
 }
