@@ -78,7 +78,9 @@ public final class RpcCheck {
                         "Stored replies",
                         "the reply of ",
                         replies.changes(type),
-                        (change, outcome) -> change.concerns().test(outcome.getMethod(), outcome.getReply()),
+                        (change, outcome) -> !outcome.hasRejection()
+                                && !outcome.getReplyErased()
+                                && change.concerns().test(outcome.getMethod(), outcome.getReply()),
                         max));
             // An outcome has only a digest of its request. With other numbers, a retry would be rejected as another
             // command with the same key.

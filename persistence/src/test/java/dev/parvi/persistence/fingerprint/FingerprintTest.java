@@ -173,8 +173,6 @@ class FingerprintTest {
                 "cents - 9 | cents - 10",
                 "return 11 | return 12",
                 "setTotal | setEvents",
-                "21L | 31L",
-                "base = 22 | base = 32",
                 "23L | 33L",
                 "* 24 | * 34",
                 "70L | 71L",
@@ -199,6 +197,15 @@ class FingerprintTest {
             })
     void code_of_commands_and_generated_code_do_not_change_the_fingerprint(String before, String after) {
         assertThat(changed(before, after.replace("/*", "\n/*"))).isEqualTo(unchanged());
+    }
+
+    @ParameterizedTest(name = "{0} -> {1}")
+    @CsvSource({"21L, 31L", "base = 22, base = 32"})
+    void initializers_of_the_entity_count_although_replay_uses_none_of_its_fields(String before, String after) {
+        var source = SOURCE.replace(" + SCALED.applyAsLong(LIMITS.get(0))", "")
+                .replace("rounded.applyAsLong(cents) + FEES[0]", "cents");
+
+        assertThat(fingerprint(source.replace(before, after))).isNotEqualTo(fingerprint(source));
     }
 
     /**
@@ -247,10 +254,13 @@ class FingerprintTest {
 
     private ByteString changed(String before, String after) {
         assertThat(SOURCE).contains(before);
+        return fingerprint(SOURCE.replace(before, after));
+    }
+
+    private ByteString fingerprint(String text) {
         try {
             var classes = Files.createTempDirectory(folder, "classes");
-            var source = Files.writeString(
-                    classes.resolve("Till.java"), before.isEmpty() ? SOURCE : SOURCE.replace(before, after));
+            var source = Files.writeString(classes.resolve("Till.java"), text);
             var exitCode = ToolProvider.getSystemJavaCompiler()
                     .run(null, null, null, "-proc:none", "-d", classes.toString(), source.toString());
             assertThat(exitCode).isZero();

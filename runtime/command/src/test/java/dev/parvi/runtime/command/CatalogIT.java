@@ -25,6 +25,7 @@ import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.JournalRecord;
 import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.StoredRejection;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -280,6 +281,16 @@ class CatalogIT {
     }
 
     @Test
+    void a_rejection_and_an_erased_reply_have_no_value_0() throws Exception {
+        assertThat(rpcs(first).record()).isTrue();
+        var outcome = OutcomeRecord.newBuilder().setMethod("Count");
+        storeOutcome(".outcomes/item/a", outcome.clone().setRejection(StoredRejection.getDefaultInstance()));
+        storeOutcome(".outcomes/item/b", outcome.clone().setReplyErased(true));
+
+        assertThat(rpcs(release("LOW = 0;", "NONE = 0; LOW = 2;")).problems()).isEmpty();
+    }
+
+    @Test
     void an_rpc_without_stored_replies_may_stop_sharing_their_message() throws Exception {
         assertThat(rpcs(first).record()).isTrue();
         storeOutcome("item/a", "Count", SEVEN);
@@ -406,8 +417,11 @@ class CatalogIT {
     }
 
     private void storeOutcome(String entity, String rpc, ByteString reply) {
-        var event = EventRecord.newBuilder()
-                .setOutcome(OutcomeRecord.newBuilder().setMethod(rpc).setReply(reply));
+        storeOutcome(entity, OutcomeRecord.newBuilder().setMethod(rpc).setReply(reply));
+    }
+
+    private void storeOutcome(String entity, OutcomeRecord.Builder outcome) {
+        var event = EventRecord.newBuilder().setOutcome(outcome);
         var record =
                 new Record(JournalRecord.newBuilder().setEvent(event).build().toByteString(), "");
         store.append(new Append(entity, 0, "w", List.of(record))).join();
