@@ -1,0 +1,209 @@
+package dev.parvi.scenarios;
+
+import static dev.parvi.scenarios.NodeApi.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.parvi.persistence.postgres.server.PostgresServer;
+import dev.parvi.testkit.TestNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Replaces three nodes of an installed earlier release one after the other, while transfers are under way. Each transfer has accounts of its
+ * own, and its payer gets enough money for several withdrawals, so the balances show each step that was repeated or left out.
+ */
+@Tag("long")
+@EnabledIfSystemProperty(named = EarlierReleaseScenario.FOLDER, matches = ".+")
+@NullMarked
+class EarlierReleaseScenario {
+    static final String FOLDER = "parvi.earlier-release";
+
+    private static final int NODES = 3;
+    private static final int CLIENTS = 3;
+    private static final int TRANSFERS_BETWEEN_STEPS = 60;
+    private static final long AMOUNT = 70;
+    private static final long FUNDS = 1_000;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
+
+    private final Release earlier = Release.installedIn(Path.of(System.getProperty(FOLDER, "")));
+    private final List<Node> nodes = new CopyOnWriteArrayList<>();
+    private final NodeApi api = new NodeApi(() -> anyNode().url, () -> anyNode().managementUrl);
+    private final AtomicInteger transfers = new AtomicInteger();
+    private final ExecutorService threads = Executors.newFixedThreadPool(8);
+    private volatile boolean isOver;
+
+    private record Node(Process process, String url, String managementUrl) {}
+
+    /** When the payer of a transfer gets its money. */
+    private enum Funding {
+        BEFORE_THE_START,
+        DURING_THE_TRANSFER,
+        AFTER_THE_REFUSAL;
+
+        static Funding of(int transfer) {
+            return values()[transfer % values().length];
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        isOver = true;
+        threads.shutdownNow();
+        nodes.forEach(node -> node.process.destroyForcibly().onExit().join());
+    }
+
+    @Test
+    void a_rolling_update_on_sqlite_applies_no_transfer_twice() throws Exception {
+        update(List.of("--data", folder.resolve("data").toString()));
+    }
+
+    @Test
+    void a_rolling_update_on_postgres_applies_no_transfer_twice() throws Exception {
+        assumeTrue(PostgresServer.missing().isEmpty(), PostgresServer.missing());
+        try (var server = PostgresServer.startNew()) {
+            update(List.of(
+                    "--data=" + folder.resolve("data"),
+                    "--store=" + server.url(),
+                    "--set=parvi.persistence.postgres.password-file=" + server.passwordFile()));
+        }
+    }
+
+    private void update(List<String> store) throws Exception {
+        migrate(earlier, store);
+        for (var n = 0; n < NODES; n++) nodes.add(start(earlier, store));
+        nodes.forEach(EarlierReleaseScenario::awaitReady);
+        var clients = Stream.generate(() -> CompletableFuture.runAsync(this::transfer, threads))
+                .limit(CLIENTS)
+                .toList();
+        migrate(Release.current(), store);
+        for (var n = 0; n < NODES; n++) {
+            awaitMoreTransfers(clients);
+            var old = nodes.get(n).process;
+            old.destroy();
+            assertThat(old.waitFor(2, TimeUnit.MINUTES))
+                    .as("the old node has ended")
+                    .isTrue();
+            nodes.set(n, start(Release.current(), store));
+            awaitReady(nodes.get(n));
+        }
+        awaitMoreTransfers(clients);
+        isOver = true;
+        clients.forEach(CompletableFuture::join);
+        api.awaitIdleConsumers();
+        checkTransfers();
+    }
+
+    private void migrate(Release release, List<String> store) throws Exception {
+        release.run(folder.resolve("migrate.log"), concat(store, "store", "migrate"));
+    }
+
+    private Node start(Release release, List<String> store) throws IOException {
+        var port = TestNode.freePort();
+        var management = TestNode.freePort();
+        // No node fails here, so a slow one must not be removed.
+        var patience = "--set=parvi.node.failure.acceptable-pause=30s";
+        var arguments = concat(
+                store, "run", "--stop-with-parent", patience, "--port=" + port, "--management-port=" + management);
+        var process = release.start(folder.resolve("node-" + port + ".log"), arguments);
+        return new Node(process, "http://127.0.0.1:" + port, "http://127.0.0.1:" + management);
+    }
+
+    private static List<String> concat(List<String> last, String... first) {
+        return Stream.concat(Stream.of(first), last.stream()).toList();
+    }
+
+    private static void awaitReady(Node node) {
+        eventually()
+                .atMost(TestNode.START_MAX)
+                .failFast("the node has ended", () -> !node.process.isAlive())
+                .until(() ->
+                        TestNode.send("GET", node.managementUrl + "/ready", "").statusCode() == 200);
+    }
+
+    private Node anyNode() {
+        return nodes.get(ThreadLocalRandom.current().nextInt(NODES));
+    }
+
+    private void awaitMoreTransfers(List<CompletableFuture<Void>> clients) {
+        var wanted = transfers.get() + TRANSFERS_BETWEEN_STEPS;
+        eventually().until(() -> {
+            // Throws the failure of a client that has ended.
+            clients.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
+            return transfers.get() >= wanted;
+        });
+    }
+
+    /** Starts transfers without waiting for their ends. */
+    private void transfer() {
+        var unfunded = new ArrayDeque<String>();
+        while (!isOver) {
+            var number = transfers.getAndIncrement();
+            var id = "t" + number;
+            var funding = Funding.of(number);
+            if (funding == Funding.BEFORE_THE_START) api.deposit("from-" + id, FUNDS);
+            api.startTransfer(id, AMOUNT);
+            if (funding == Funding.AFTER_THE_REFUSAL) unfunded.add(id);
+            // About as long as the consumer needs for its first step, so that the deposit arrives before or after it.
+            LockSupport.parkNanos(
+                    TimeUnit.MILLISECONDS.toNanos(ThreadLocalRandom.current().nextInt(200)));
+            if (funding == Funding.DURING_THE_TRANSFER) api.deposit("from-" + id, FUNDS);
+            fundRefused(unfunded);
+        }
+        eventually().until(() -> fundRefused(unfunded));
+    }
+
+    /** Returns whether no transfer is left. */
+    private boolean fundRefused(ArrayDeque<String> unfunded) {
+        while (!unfunded.isEmpty() && api.status(unfunded.element()).equals("STATUS_REFUSED"))
+            api.deposit("from-" + unfunded.remove(), FUNDS);
+        return unfunded.isEmpty();
+    }
+
+    private void checkTransfers() {
+        var completed = List.of("STATUS_COMPLETED", FUNDS - AMOUNT, AMOUNT);
+        var refused = List.of("STATUS_REFUSED", FUNDS, 0L);
+        var wrong = new ArrayList<String>();
+        var counts = new TreeMap<String, Integer>();
+        var results = IntStream.range(0, transfers.get())
+                .mapToObj(number -> CompletableFuture.supplyAsync(() -> result("t" + number), threads))
+                .toList();
+        for (var number = 0; number < results.size(); number++) {
+            var funding = Funding.of(number);
+            var found = results.get(number).join();
+            var isRight = (found.equals(completed) && funding != Funding.AFTER_THE_REFUSAL)
+                    || (found.equals(refused) && funding != Funding.BEFORE_THE_START);
+            if (!isRight) wrong.add("t" + number + ", funded " + funding + ": " + found);
+            counts.merge(funding + " " + found.get(0), 1, Integer::sum);
+        }
+        System.out.println("rolling update: " + counts);
+        assertThat(wrong).as("status and balances of payer and payee").isEmpty();
+    }
+
+    private List<Object> result(String id) {
+        return List.of(api.status(id), api.balance("from-" + id), api.balance("to-" + id));
+    }
+}

@@ -1,0 +1,44 @@
+package dev.parvi.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.parvi.runtime.command.Parvi;
+import dev.parvi.testkit.ProcessNode;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** The {@code parvi} command of one release. */
+@NullMarked
+record Release(List<String> command) {
+    static Release current() {
+        var command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        command.addAll(ProcessNode.SMALL_JVM);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Parvi.class.getName()));
+        return new Release(command);
+    }
+
+    static Release installedIn(Path folder) {
+        return new Release(List.of(folder.resolve("bin").resolve("parvi").toString()));
+    }
+
+    Process start(Path log, List<String> arguments) throws IOException {
+        var builder = new ProcessBuilder(new ArrayList<>(command));
+        builder.command().addAll(arguments);
+        builder.environment().put("PARVI_JAVA_OPTS", String.join(" ", ProcessNode.SMALL_JVM));
+        return builder.redirectErrorStream(true)
+                .redirectOutput(Redirect.appendTo(log.toFile()))
+                .start();
+    }
+
+    /** Runs a subcommand, which must succeed. */
+    void run(Path log, List<String> arguments) throws IOException, InterruptedException {
+        var exitCode = start(log, arguments).waitFor();
+        assertThat(exitCode).as(Files.readString(log)).isZero();
+    }
+}
