@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -60,6 +62,43 @@ class ReleasedDataIT {
                 }
             }
         }
+    }
+
+    /** The export has no scheduled commands, so the consumers that schedule them must receive their events again. */
+    @Test
+    void consumers_wait_for_an_operator_after_an_import_without_positions() throws Exception {
+        unpack(RELEASED.resolve("ea1f349/sqlite.tar.gz"));
+        Files.move(folder.resolve("data"), folder.resolve("exported"));
+        var arguments =
+                List.of("import", folder.resolve("export.parvi").toString(), "--data=" + folder.resolve("data"));
+        Release.current().run(folder.resolve("import.log"), arguments);
+        open(node -> resetStoppedConsumers(node, consumer -> consumer.equals("transfer-steps") ? "end" : "first"));
+    }
+
+    @Test
+    void consumers_wait_for_an_operator_after_a_restore_on_another_postgres_server() throws Exception {
+        unpack(RELEASED.resolve("ea1f349/postgres.tar.gz"));
+        try (var server = restoredPostgres()) {
+            open(server, node -> resetStoppedConsumers(node, consumer -> "end"));
+        }
+    }
+
+    /** A consumer that started over by itself would now pay a transfer that was refused before its payer had the money. */
+    private void resetStoppedConsumers(TestNode node, UnaryOperator<String> position) throws IOException {
+        var api = NodeApi.of(node);
+        eventually().untilAsserted(() -> {
+            assertThat(api.balance("payer")).isEqualTo(1_070);
+            assertThat(api.consumers())
+                    .filteredOn(consumer -> !consumer.path("stopped").asText().isEmpty())
+                    .extracting(consumer -> consumer.get("name").asText())
+                    .contains("transfer-steps", "reminder-steps");
+        });
+        assertThat(differences(node, row -> !row.has(AFTER_TIMER))).isEmpty();
+        for (var consumer : api.consumers()) {
+            var name = consumer.get("name").asText();
+            api.reset(name, position.apply(name));
+        }
+        requireWorking(node);
     }
 
     static List<Path> archives() throws IOException {
