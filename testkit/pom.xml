@@ -30,6 +30,7 @@
               <artifactId>parvi-protobuf</artifactId>
               <version>${project.version}</version>
               <mainClass>dev.parvi.protobuf.EntityGenerator</mainClass>
+              <options>entity,consumer</options>
             </jvmMavenPlugin>
           </jvmMavenPlugins>
         </configuration>

@@ -1,0 +1,208 @@
+package dev.parvi.testkit;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.MessageBytes;
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.protobuf.EventRecord;
+import dev.parvi.testkit.simulation.Application;
+import dev.parvi.testkit.simulation.Histories;
+import dev.parvi.testkit.simulation.Seeds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs entities and consumers in a simulated cluster, in virtual time. Messages are lost, nodes pause and crash, clocks jump, and an operator restores
+ * backups, resets consumers and deploys releases. A seed determines all of this, so a failure repeats exactly.
+ *
+ * <pre>{@code
+ * Simulation.of(new Account(), new Transfer())
+ *         .with(new TransferSteps())
+ *         .setUp(client -> AccountClient.of(client).deposit("alice", deposit(100)))
+ *         .clients((client, random) -> TransferClient.of(client).start("t" + random.nextInt(9), transfer(random)))
+ *         .invariant(world -> assertThat(total(world.states(Account.TYPE))).isEqualTo(100))
+ *         .run(1_000);
+ * }</pre>
+ *
+ * <p>Parvi's own guarantees are checked in every run. Not thread-safe.
+ */
+public final class Simulation {
+    /** The system property that replaces the seeds of {@link #run}, such as {@code 1..1000000}. */
+    public static final String SEEDS = "parvi.simulation.seeds";
+
+    private static final CommandPipeline.Limits LIMITS = new CommandPipeline.Limits(128, Duration.ofDays(1));
+
+    private final Map<String, Entity<?, ?>> entities = new LinkedHashMap<>();
+    private final List<EventConsumer<?>> consumers = new ArrayList<>();
+    private List<EventConsumer<?>> nextRelease = List.of();
+    private Consumer<EntityClient> setUp = client -> {};
+    private @Nullable BiConsumer<EntityClient, RandomGenerator> clients;
+    private Consumer<World> invariant = world -> {};
+    private Duration horizon = Duration.ofHours(1);
+    private UnaryOperator<DeliveryStore> entityStores = UnaryOperator.identity();
+    private UnaryOperator<DeliveryStore> workerStores = UnaryOperator.identity();
+
+    private Simulation() {}
+
+    public static Simulation of(Entity<?, ?>... entities) {
+        var simulation = new Simulation();
+        for (var entity : entities) simulation.entities.put(entity.type().name(), entity);
+        return simulation;
+    }
+
+    /** Adds consumers. They may wait for their commands, but not for other threads. */
+    public Simulation with(EventConsumer<?>... more) {
+        consumers.addAll(List.of(more));
+        return this;
+    }
+
+    /** Sets all consumers of a release that some seeds deploy by a rolling update. A consumer with the same name replaces the old one. */
+    public Simulation nextRelease(EventConsumer<?>... all) {
+        nextRelease = List.of(all);
+        return this;
+    }
+
+    /** Sets commands that are executed before the first fault. Every backup contains their events. */
+    public Simulation setUp(Consumer<EntityClient> commands) {
+        setUp = commands;
+        return this;
+    }
+
+    /**
+     * Sets one action of a client, which each seed calls two to eight times. Its commands are repeated until they have an outcome. It must take all
+     * random numbers from its argument, and must not wait for a future.
+     */
+    public Simulation clients(BiConsumer<EntityClient, RandomGenerator> action) {
+        clients = action;
+        return this;
+    }
+
+    /** Adds a check for the end of each seed, when everything is at rest. It throws if it is violated. */
+    public Simulation invariant(Consumer<World> check) {
+        invariant = invariant.andThen(check);
+        return this;
+    }
+
+    /** Sets how long after the last fault timers are still awaited. The default is one hour. */
+    public Simulation horizon(Duration time) {
+        horizon = time;
+        return this;
+    }
+
+    /** Decorates the store of each node, to show that the simulation finds a fault. */
+    Simulation stores(UnaryOperator<DeliveryStore> ofEntities, UnaryOperator<DeliveryStore> ofWorkers) {
+        entityStores = ofEntities;
+        workerStores = ofWorkers;
+        return this;
+    }
+
+    /**
+     * Runs the seeds from 1 to this number, or those of the property {@link #SEEDS}. Prints the progress of a long run.
+     *
+     * @throws AssertionError at the first violation, with its seed and the end of its trace
+     */
+    public void run(long seeds) {
+        var range = System.getProperty(SEEDS, "1.." + seeds);
+        var ends = range.split("\\.\\.", -1);
+        if (!range.matches("\\d{1,18}\\.\\.\\d{1,18}") || Long.parseLong(ends[0]) > Long.parseLong(ends[1]))
+            throw new IllegalArgumentException("the seeds must be a range such as 1..1000, not " + range);
+        seeds().run(Long.parseLong(ends[0]), Long.parseLong(ends[1]), System.out::println);
+    }
+
+    /**
+     * Runs one seed, and returns its trace.
+     *
+     * @throws AssertionError if it has a violation, with the whole trace
+     */
+    public List<String> repeat(long seed) {
+        return seeds().trace(seed);
+    }
+
+    private Seeds seeds() {
+        if (clients == null) throw new IllegalStateException("nothing would happen; call clients(...) first");
+        requireValid(consumers);
+        requireValid(nextRelease);
+        return new Seeds(new Application(
+                entities, List.copyOf(consumers), nextRelease, setUp, clients, result -> invariant.accept(new World(result)), horizon, entityStores, workerStores));
+    }
+
+    private void requireValid(List<EventConsumer<?>> release) {
+        var names = new HashSet<String>();
+        for (var consumer : release) {
+            entity(consumer.type());
+            if (!names.add(consumer.name())) throw new IllegalArgumentException("two consumers are called " + consumer.name());
+        }
+    }
+
+    private Entity<?, ?> entity(EntityType<?, ?> type) {
+        var entity = entities.get(type.name());
+        if (entity == null) throw new IllegalArgumentException("the simulation has no entity of the type " + type);
+        return entity;
+    }
+
+    /** What the store contains at the end of a seed. After a restore, it lacks the commands that followed the backup. */
+    public final class World {
+        private final Histories result;
+
+        private World(Histories result) {
+            this.result = result;
+        }
+
+        /** Returns the states of the entities of a type that have events and are not deleted, by id. */
+        public <S extends Message> Map<String, S> states(EntityType<S, ?> type) {
+            var states = new TreeMap<String, S>();
+            forEach(type, (id, history) -> {
+                var pipeline = CommandPipeline.of(entity(type), id, LIMITS);
+                for (var event : history) pipeline.replay(event, pipeline.revision() + 1);
+                if (!pipeline.isDeleted()) states.put(id, parse(type.initialState(), pipeline.state().toByteString()));
+            });
+            return states;
+        }
+
+        /** Returns the events of the entities of a type by id, also those that were purged after a deletion. */
+        public <E extends Message> Map<String, List<E>> events(EntityType<?, E> type) {
+            var events = new TreeMap<String, List<E>>();
+            forEach(type, (id, history) -> events.put(id, history.stream()
+                    .filter(event -> !CommandPipeline.isTombstone(event))
+                    .map(event -> parse(type.event(), event.getPayload()))
+                    .toList()));
+            return events;
+        }
+
+        /** Returns whether the operator has forced or skipped an event of this entity, because its delivery differed from an earlier one. */
+        public boolean isResolved(EntityType<?, ?> type, String id) {
+            return result.resolved().contains(type.name() + "/" + id);
+        }
+
+        private void forEach(EntityType<?, ?> type, BiConsumer<String, List<EventRecord>> action) {
+            var prefix = entity(type).type().name() + "/";
+            result.events().forEach((entity, history) -> {
+                if (entity.startsWith(prefix)) action.accept(entity.substring(prefix.length()), history);
+            });
+        }
+
+        private static <M extends Message> M parse(M prototype, ByteString bytes) {
+            try {
+                return MessageBytes.parse(prototype, bytes);
+            } catch (InvalidProtocolBufferException impossible) {
+                throw new IllegalStateException("this process has written the message", impossible);
+            }
+        }
+    }
+}

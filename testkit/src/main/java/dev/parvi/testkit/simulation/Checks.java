@@ -1,0 +1,166 @@
+package dev.parvi.testkit.simulation;
+
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.delivery.DeliveryContext;
+import dev.parvi.entity.delivery.Positions;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.outcomes.OutcomeLog;
+import dev.parvi.entity.outcomes.RetryPolicy;
+import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.OutcomeRecord;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the guarantees that hold for every application, while a run goes on and at its end. */
+final class Checks {
+    private final EventLoop loop;
+    private final Disk disk;
+    private final Application application;
+    private final TimerChecks timers;
+    private final Map<Key, CommandOutcome> outcomes = new HashMap<>();
+    private final Set<Delivered> handled = new HashSet<>();
+    private final Set<String> resolved = new TreeSet<>();
+
+    /** Identifies a command of a consumer or timer. */
+    record Key(String receiver, Origin origin, String key) {
+        static Key of(EntityCommand command) {
+            return new Key(command.entity(), command.origin(), command.idempotencyKey());
+        }
+    }
+
+    Checks(EventLoop loop, Disk disk, Application application) {
+        this.loop = loop;
+        this.disk = disk;
+        this.application = application;
+        this.timers = new TimerChecks(loop, disk);
+    }
+
+    /** Returns the checks for a copy of the disk. They know what has happened so far. */
+    Checks copyFor(Disk backup) {
+        var copy = new Checks(loop, backup, application);
+        copy.outcomes.putAll(outcomes);
+        copy.handled.addAll(handled);
+        copy.resolved.addAll(resolved);
+        copy.timers.addAll(timers);
+        return copy;
+    }
+
+    TimerChecks timers() {
+        return timers;
+    }
+
+    /** No key is applied twice, and none is both applied and stored as an outcome without events. */
+    void onStored(Logs.Entry entry) {
+        var isEntity = Disk.isEntity(entry.log());
+        if (!entry.event().hasOutcome() || !isEntity && !entry.log().startsWith(OutcomeLog.PREFIX)) return;
+        var entity = isEntity ? entry.log() : entry.log().substring(OutcomeLog.PREFIX.length());
+        var outcome = entry.event().getOutcome();
+        // A purge stores outcomes again, without their content.
+        if (outcome.getRequestDigest().isEmpty()) return;
+        for (var earlier : disk.history(entity))
+            if (earlier != entry && isSameCommand(earlier.event().getOutcome(), outcome, isEntity))
+                loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity + (isEntity ? " twice" : ", and has another outcome too"));
+        if (!isEntity) return;
+        for (var earlier : disk.history(OutcomeLog.PREFIX + entity))
+            if (isSameCommand(earlier.event().getOutcome(), outcome, false))
+                loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity + ", and has another outcome too");
+    }
+
+    /** Several events may share an accepted command by choosing its key, but each has its own rejection. */
+    private static boolean isSameCommand(OutcomeRecord one, OutcomeRecord other, boolean areAccepted) {
+        return one.getIdempotencyKey().equals(other.getIdempotencyKey())
+                && (areAccepted ? new Origin(other.getOrigin()).finds(one) : one.getOrigin().equals(other.getOrigin()));
+    }
+
+    /** Acknowledged events are stored, and all attempts of a consumer's command get the same outcome. */
+    void onAnswered(EntityCommand command, CommandOutcome outcome, int events) {
+        if (outcome instanceof CommandOutcome.Completed completed && !isStored(command, completed.revision(), events))
+            loop.fail(Lines.of(command) + " was acknowledged, but is not stored");
+        if (!command.origin().hasFinalOutcomes() || command.method().isQuery()) return;
+        var isFinal = RetryPolicy.of(command, outcome) == RetryPolicy.Verdict.FINAL;
+        if (isFinal || outcome instanceof Rejection rejection && rejection.code() == Rejection.Code.KEY_REUSED) timers.onAnswered(command);
+        var first = isFinal ? outcomes.putIfAbsent(Key.of(command), outcome) : null;
+        if (first != null && !isSame(first, outcome, isDeleted(command.entity())))
+            loop.fail(Lines.of(command) + " has two outcomes: " + Lines.of(first) + ", and then " + Lines.of(outcome));
+    }
+
+    private boolean isStored(EntityCommand command, long revision, int events) {
+        var history = disk.history(command.entity());
+        return revision <= history.size()
+                && (events == 0 || history.get((int) revision - 1).event().getOutcome().getIdempotencyKey().equals(command.idempotencyKey()));
+    }
+
+    /** A purge removes replies and reasons. */
+    private static boolean isSame(CommandOutcome first, CommandOutcome second, boolean mayBePurged) {
+        if (first instanceof Rejection one && second instanceof Rejection other)
+            return one.code() == other.code() && (mayBePurged || one.message().equals(other.message()));
+        return first instanceof CommandOutcome.Completed one
+                && second instanceof CommandOutcome.Completed other
+                && (one.revision() == other.revision() && one.reply().equals(other.reply())
+                        || mayBePurged && (one.revision() < 0 || other.revision() < 0));
+    }
+
+    void onHandled(Delivered event, DeliveryContext context, boolean mayDiffer) {
+        handled.add(event);
+        timers.onHandled(event, context, mayDiffer);
+    }
+
+    void onResolved(Delivered event, Positions.Resolution resolution) {
+        resolved.add(event.entity());
+        timers.exempt(event);
+        if (resolution == Positions.Resolution.SKIP) handled.add(event);
+    }
+
+    /** No event is purged before it is handled. A consumer that a release adds during a purge cannot expect that. */
+    void onPurge(String entity, long revision, List<EventConsumer<?>> consumers) {
+        var names = Cluster.namesOf(Disk.typeOf(entity), application.consumers());
+        for (var consumer : consumers) {
+            var event = names.contains(consumer.name()) ? unhandled(consumer, entity, revision) : null;
+            if (event != null) loop.fail(event + " was purged before it was handled");
+        }
+    }
+
+    private @Nullable Delivered unhandled(EventConsumer<?> consumer, String entity, long last) {
+        if (!consumer.receivesOldEvents() || !consumer.type().name().equals(Disk.typeOf(entity))) return null;
+        var name = consumer.name();
+        for (var revision = disk.erased(entity) + 1; revision <= last; revision++)
+            if (!handled.contains(new Delivered(name, entity, revision))) return new Delivered(name, entity, revision);
+        return null;
+    }
+
+    boolean isDeleted(String entity) {
+        var history = disk.history(entity);
+        return !history.isEmpty() && CommandPipeline.isTombstone(history.get(history.size() - 1).event());
+    }
+
+    /** Returns an event that is not handled or a purge that has not ended, or null. */
+    @Nullable
+    String unfinished(List<EventConsumer<?>> consumers) {
+        for (var entity : disk.entities()) {
+            for (var consumer : consumers) {
+                var event = unhandled(consumer, entity, disk.head(entity));
+                if (event != null) return event + " is not handled";
+            }
+            if (isDeleted(entity) && disk.erased(entity) < disk.head(entity) - 1) return entity + " is deleted, but not purged";
+        }
+        return null;
+    }
+
+    Histories histories() {
+        var events = new TreeMap<String, List<EventRecord>>();
+        for (var entity : disk.entities()) events.put(entity, disk.history(entity).stream().map(Logs.Entry::event).toList());
+        return new Histories(events, resolved);
+    }
+}

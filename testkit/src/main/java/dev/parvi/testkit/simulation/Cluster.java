@@ -1,0 +1,219 @@
+package dev.parvi.testkit.simulation;
+
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.delivery.Purger;
+import dev.parvi.entity.delivery.Schedule;
+import dev.parvi.entity.outcomes.RetryPolicy;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** The nodes on one store. Each entity and each worker has a node that owns it, but others may believe the same. */
+final class Cluster {
+    private final Run run;
+    private final EventLoop loop;
+    private final Network network;
+    private final Disk disk;
+    private final Feed feed;
+    private final Checks checks;
+    private final Operator operator;
+    private final List<Node> nodes = new ArrayList<>();
+    private final Map<String, Node> owners = new HashMap<>();
+
+    /** The copy of each worker that should run. */
+    private final Map<String, WorkerCopy> assigned = new LinkedHashMap<>();
+
+    private final List<WorkerCopy> workers = new ArrayList<>();
+
+    Cluster(Run run, Disk disk, Checks checks, int number) {
+        this.run = run;
+        this.loop = run.loop();
+        this.network = run.network();
+        this.disk = disk;
+        this.feed = new Feed(loop, network, disk, number);
+        this.checks = checks;
+        this.operator = new Operator(run, this);
+    }
+
+    void start(int size) {
+        for (var n = 0; n < size; n++) nodes.add(run.newNode(this));
+        assign();
+    }
+
+    /** Ends all processes at once. */
+    void stop() {
+        operator.stop();
+        nodes.forEach(this::crash);
+        nodes.clear();
+    }
+
+    /** Replaces a node by one of the current release. Its workers move at once, even if it is still ending. */
+    void restart(Node node, boolean isGraceful) {
+        if (!nodes.contains(node)) return;
+        var successor = run.newNode(this);
+        loop.trace(() -> node + (isGraceful ? " leaves" : " crashes") + ", and " + successor + " starts");
+        nodes.set(nodes.indexOf(node), successor);
+        if (isGraceful) loop.after(network.awaited(loop.below(3_000)), () -> crash(node));
+        else crash(node);
+        takeOver(node, 0);
+    }
+
+    private void crash(Node node) {
+        node.crash();
+        if (threads().mayBlock()) workers.stream().filter(worker -> worker.node() == node).forEach(WorkerCopy::releaseThreads);
+    }
+
+    /** Assigns everything of a node anew. The node keeps its entities, and stops its workers only after the delay. */
+    void takeOver(Node node, long delay) {
+        owners.values().removeIf(owner -> owner == node);
+        for (var worker : assigned.values()) if (worker.node() == node) node.after(network.awaited(delay), worker::stop);
+        assigned.values().removeIf(worker -> worker.node() == node);
+        assign();
+    }
+
+    private void assign() {
+        workers.removeIf(WorkerCopy::hasEnded);
+        var first = loop.below(nodes.size());
+        for (var n = 0; n < nodes.size(); n++) {
+            var node = nodes.get((first + n) % nodes.size());
+            for (var consumer : node.consumers()) assign(consumer.name(), consumer, node);
+        }
+        var node = loop.oneOf(nodes);
+        for (var entity : application().entities().values())
+            if (entity.type().deletion().isPresent()) assign(Purger.nameOf(entity.type()), new Purger<>(entity.type(), node.store()), node);
+    }
+
+    private void assign(String name, EventConsumer<?> consumer, Node node) {
+        for (var number = 0; number < run.workers(); number++) {
+            if (assigned.containsKey(name + "/" + number)) continue;
+            var worker = new WorkerCopy(node, this, consumer, number);
+            assigned.put(name + "/" + number, worker);
+            workers.add(worker);
+        }
+    }
+
+    /** Sends one attempt. It ends with an answer or at its time limit. */
+    CompletableFuture<CommandOutcome> send(Node sender, EntityCommand command) {
+        var answer = new CompletableFuture<CommandOutcome>();
+        if (sender.hasCrashed()) return answer;
+        Consumer<CommandOutcome> back = outcome -> {
+            if (!network.loses()) sender.after(network.delay(), () -> answer.complete(outcome));
+        };
+        sender.after(RetryPolicy.ATTEMPT_MAX.toMillis(), () -> answer.complete(new OutcomeUnknown("no answer in time")));
+        if (!network.loses()) route(command, back, network.delay());
+        // A first attempt with a generated key says so, and only the network could repeat that.
+        if (network.repeats()) route(command.again(), back, network.longDelay());
+        return answer;
+    }
+
+    private void route(EntityCommand command, Consumer<CommandOutcome> back, long delay) {
+        if (nodes.isEmpty()) return;
+        var node = network.misroutes() ? loop.oneOf(nodes) : owners.computeIfAbsent(command.entity(), first -> loop.oneOf(nodes));
+        node.after(delay, () -> node.receive(new EntityCopy.Pending(command, back)));
+    }
+
+    /** Adds the new events of an entity to the feed, and perhaps some of its events once more. */
+    void onStored(Node node, String entity, long revision) {
+        run.onStored(node);
+        if (!Disk.isEntity(entity)) return;
+        alertAfter(feed.add(entity, revision), entity);
+        if (network.repeats())
+            loop.after(network.longDelay(), () -> alertAfter(feed.add(entity, 1 + loop.below((int) disk.head(entity))), entity));
+    }
+
+    void onTimer(Node node, Schedule.Timer timer) {
+        var delay = timer.timeMillis() - node.millis();
+        alertAfter(delay, timer.entity());
+        run.onTimer(node, delay);
+    }
+
+    private void alertAfter(long delay, String entity) {
+        loop.after(delay, () -> {
+            var type = Disk.typeOf(entity);
+            for (var worker : workers)
+                if (worker.number() == workerOf(entity)
+                        && worker.consumer().type().name().equals(type)
+                        && (!(worker.consumer() instanceof Purger) || checks.isDeleted(entity))) worker.alert();
+        });
+    }
+
+    void alertAll() {
+        workers.forEach(WorkerCopy::alert);
+    }
+
+    /** Returns the names of all consumers that should run, also of the built-in ones. */
+    List<String> running() {
+        return assigned.values().stream().map(worker -> worker.consumer().name()).distinct().toList();
+    }
+
+    /** Entities belong to few workers, because idle ones only cost time. */
+    int workerOf(String entity) {
+        return Math.floorMod(entity.hashCode(), run.workers());
+    }
+
+    static List<String> namesOf(String entityType, Collection<EventConsumer<?>> consumers) {
+        return consumers.stream().filter(consumer -> consumer.type().name().equals(entityType)).map(EventConsumer::name).toList();
+    }
+
+    /** Returns the consumers that the store knows: those of all releases that run. */
+    List<EventConsumer<?>> consumers() {
+        return run.declared();
+    }
+
+    boolean isUpdated() {
+        return run.isUpdated();
+    }
+
+    boolean skipsPolls() {
+        return run.skipsPolls() || !network.isFaulty();
+    }
+
+    List<Node> nodes() {
+        return nodes;
+    }
+
+    Application application() {
+        return run.application();
+    }
+
+    CommandPipeline.Limits limits() {
+        return run.limits();
+    }
+
+    ConsumerThreads threads() {
+        return run.threads();
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    Network network() {
+        return network;
+    }
+
+    Disk disk() {
+        return disk;
+    }
+
+    Feed feed() {
+        return feed;
+    }
+
+    Checks checks() {
+        return checks;
+    }
+
+    Operator operator() {
+        return operator;
+    }
+}

@@ -1,0 +1,57 @@
+package dev.parvi.testkit.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Runs the code of consumers. If it may block, as in {@code join()}, each piece gets a thread, and the loop waits until all of them have ended or wait
+ * for a future. The order of events is the same either way, but threads are much slower.
+ */
+final class ConsumerThreads {
+    private final boolean mayBlock;
+    private final Thread loop = Thread.currentThread();
+    private final List<Thread> started = new ArrayList<>();
+
+    ConsumerThreads(boolean mayBlock) {
+        this.mayBlock = mayBlock;
+    }
+
+    boolean mayBlock() {
+        return mayBlock;
+    }
+
+    void run(Runnable code) {
+        if (!mayBlock) {
+            code.run();
+            return;
+        }
+        var thread = new ConsumerThread(code);
+        started.add(thread);
+        thread.start();
+        // One thread may release another that was looked at before it, so two passes in a row must find them at rest.
+        for (var passes = 0; passes < 2; ) {
+            started.removeIf(each -> !each.isAlive());
+            passes = started.stream().allMatch(ConsumerThreads::awaitsFuture) ? passes + 1 : 0;
+            if (passes == 0) LockSupport.parkNanos(10_000);
+        }
+    }
+
+    /** Returns whether the current thread belongs to the simulation. */
+    boolean isOurs() {
+        return Thread.currentThread() == loop || Thread.currentThread() instanceof ConsumerThread;
+    }
+
+    /** A thread that waits for a {@code CompletableFuture} is parked on a blocker that knows whether it has completed. */
+    static boolean awaitsFuture(Thread thread) {
+        return LockSupport.getBlocker(thread) instanceof ForkJoinPool.ManagedBlocker blocker && !blocker.isReleasable();
+    }
+
+    private static final class ConsumerThread extends Thread {
+        ConsumerThread(Runnable code) {
+            super(code, "parvi-simulated-consumer");
+            setDaemon(true);
+        }
+    }
+}

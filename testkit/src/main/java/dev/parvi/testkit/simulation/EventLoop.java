@@ -1,0 +1,101 @@
+package dev.parvi.testkit.simulation;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs tasks in virtual time, until a check fails. Times are milliseconds since the start. */
+final class EventLoop {
+    /** The time on a correct clock at the start: 2030-01-01. */
+    static final long START_MILLIS = 1_893_456_000_000L;
+
+    private static final int STEPS_MAX = 1_000_000;
+
+    private final PriorityQueue<Task> tasks = new PriorityQueue<>();
+    private final SplittableRandom random;
+    private final @Nullable List<String> trace;
+    private long now;
+    private long added;
+    private int steps;
+    private boolean isOver;
+    private @Nullable AssertionError violation;
+
+    /** @param trace receives a line for everything that happens */
+    EventLoop(long seed, @Nullable List<String> trace) {
+        this.random = new SplittableRandom(seed);
+        this.trace = trace;
+    }
+
+    long now() {
+        return now;
+    }
+
+    void after(long delay, Runnable task) {
+        tasks.add(new Task(now + Math.max(0, delay), added++, task));
+    }
+
+    /** Returns the first violation, or null if there is none. */
+    @Nullable
+    AssertionError run() {
+        try {
+            while (!isOver) {
+                var next = tasks.remove();
+                now = next.time;
+                next.code.run();
+                countStep();
+            }
+        } catch (RuntimeException | AssertionError thrown) {
+            if (violation == null) violation = new AssertionError(thrown instanceof AssertionError ? thrown.getMessage() : thrown.toString(), thrown);
+        }
+        return violation;
+    }
+
+    void countStep() {
+        if (++steps > STEPS_MAX) throw new AssertionError("the run does not come to rest within " + STEPS_MAX + " steps");
+    }
+
+    void end() {
+        isOver = true;
+    }
+
+    /** Ends the run. Does not throw, because futures and workers would catch it. */
+    void fail(String sentence) {
+        if (violation == null) violation = new AssertionError(sentence);
+        end();
+    }
+
+    void trace(Supplier<String> line) {
+        if (trace != null) trace.add(String.format(Locale.ROOT, "%8.3f  %s", now / 1000.0, line.get()));
+    }
+
+    SplittableRandom random() {
+        return random;
+    }
+
+    /** Returns a number from 0 to {@code bound - 1}. */
+    int below(int bound) {
+        return random.nextInt(bound);
+    }
+
+    boolean chance(int percent) {
+        return percent > 0 && below(100) < percent;
+    }
+
+    int oneOf(int... values) {
+        return values[below(values.length)];
+    }
+
+    <T> T oneOf(List<T> values) {
+        return values.get(below(values.size()));
+    }
+
+    private record Task(long time, long number, Runnable code) implements Comparable<Task> {
+        @Override
+        public int compareTo(Task other) {
+            return time != other.time ? Long.compare(time, other.time) : Long.compare(number, other.number);
+        }
+    }
+}

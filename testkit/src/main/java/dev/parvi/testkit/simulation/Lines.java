@@ -1,0 +1,61 @@
+package dev.parvi.testkit.simulation;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.delivery.Schedule;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.OutcomeEntry;
+import java.util.stream.Collectors;
+
+/** Formats the lines of traces. */
+final class Lines {
+    private static final TextFormat.Printer PRINTER = TextFormat.printer().emittingSingleLine(true);
+
+    private Lines() {}
+
+    static String of(EntityCommand command) {
+        return command.method().name() + " " + of(command.request()) + " for " + command.entity() + " [" + command.idempotencyKey() + "]";
+    }
+
+    static String of(CommandOutcome outcome) {
+        return outcome.fold(
+                completed -> of(completed.reply()) + " at " + completed.revision(),
+                rejection -> rejection.code().name(),
+                NotServing::reason,
+                OutcomeUnknown::reason);
+    }
+
+    static String of(Schedule.Change change) {
+        var timer = "the timer \"" + change.name() + "\" of " + change.entity() + " by revision " + change.revision();
+        return change.isCancellation() ? "cancels " + timer : "sets " + timer + " to " + (change.timeMillis() - EventLoop.START_MILLIS) / 1000.0;
+    }
+
+    static String of(Logs.Entry entry, Application application) {
+        return entry.log() + " " + entry.revision() + ": " + content(entry, application);
+    }
+
+    private static String content(Logs.Entry entry, Application application) {
+        var event = entry.event();
+        if (Disk.isEntity(entry.log()) && !CommandPipeline.isTombstone(event))
+            return of(entry.payload(application.entity(Disk.typeOf(entry.log())).type().event()));
+        if (entry.has(OutcomeEntry.getDefaultInstance())) {
+            var decided = entry.payload(OutcomeEntry.getDefaultInstance());
+            var keys = decided.getEventsList().stream().map(each -> each.getOutcome().getIdempotencyKey()).toList();
+            return (event.hasOutcome() ? "the outcome of [" + event.getOutcome().getIdempotencyKey() + "]" : "the intent " + keys) + " at " + decided.getRevision();
+        }
+        if (!entry.has(ConsumerPosition.getDefaultInstance())) return event.getType().substring(event.getType().lastIndexOf('.') + 1);
+        var position = entry.payload(ConsumerPosition.getDefaultInstance());
+        return (position.getStopped().isEmpty() ? "cursor \"" : "stopped at \"") + position.getCursor() + "\""
+                + position.getHeldList().stream().map(held -> ", holds " + held.getEntity() + " at " + held.getRevision()).collect(Collectors.joining());
+    }
+
+    private static String of(Message message) {
+        return "{" + PRINTER.printToString(message).strip() + "}";
+    }
+}

@@ -1,0 +1,162 @@
+package dev.parvi.testkit.simulation;
+
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.Schedule;
+import dev.parvi.protobuf.EventRecord;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The store as one node reaches it. A request that fails may have been executed, may be executed later, or never. */
+final class StoreConnection implements DeliveryStore {
+    private final Node node;
+    private final Cluster cluster;
+    private final EventLoop loop;
+    private final Network network;
+    private final Disk disk;
+
+    StoreConnection(Node node, Cluster cluster) {
+        this.node = node;
+        this.cluster = cluster;
+        this.loop = cluster.loop();
+        this.network = cluster.network();
+        this.disk = cluster.disk();
+    }
+
+    private <T> CompletableFuture<T> request(Supplier<T> operation) {
+        var result = new CompletableFuture<T>();
+        if (node.hasCrashed()) return result;
+        if (network.loses()) {
+            node.after(network.awaited(1 + loop.below(1_000)), () -> result.completeExceptionally(new Network.Fault("the store did not answer")));
+            if (loop.chance(75)) loop.after(network.longDelay(), () -> execute(operation, new CompletableFuture<>()));
+        } else {
+            loop.after(network.delay(), () -> execute(operation, result));
+        }
+        return result;
+    }
+
+    private <T> void execute(Supplier<T> operation, CompletableFuture<T> result) {
+        try {
+            var value = operation.get();
+            node.after(network.delay(), () -> result.complete(value));
+        } catch (CursorLost lost) {
+            node.after(network.delay(), () -> result.completeExceptionally(lost));
+        }
+    }
+
+    /** Drivers repeat the writes that have no condition. */
+    private CompletableFuture<Void> write(Runnable operation) {
+        if (!node.hasCrashed() && network.repeats()) loop.after(network.longDelay(), operation);
+        return request(() -> {
+                    operation.run();
+                    return true;
+                })
+                .thenAccept(done -> {});
+    }
+
+    @Override
+    public CompletableFuture<Long> head(String log) {
+        return request(() -> disk.head(log));
+    }
+
+    @Override
+    public CompletableFuture<Long> recover(String log) {
+        return head(log);
+    }
+
+    @Override
+    public CompletableFuture<List<Entry>> read(String log, long from, long to, int max) {
+        return request(() -> disk.read(log, from, to, max));
+    }
+
+    @Override
+    public CompletableFuture<List<Entry>> find(String log, String key, long head) {
+        return request(() -> disk.find(log, key, head));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
+        return request(() -> store(log, expectedHead, events));
+    }
+
+    private boolean store(String log, long expectedHead, List<EventRecord> events) {
+        if (disk.head(log) != expectedHead) return false;
+        for (var event : events) {
+            var entry = disk.append(log, event, loop.now());
+            loop.trace(() -> node + " stores " + Lines.of(entry, cluster.application()));
+            cluster.checks().onStored(entry);
+        }
+        cluster.onStored(node, log, expectedHead + 1);
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<Void> erase(String log, long revision) {
+        return write(() -> {
+            if (revision <= disk.erased(log)) return;
+            loop.trace(() -> node + " erases " + log + " up to " + revision);
+            if (Disk.isEntity(log)) cluster.checks().onPurge(log, revision, cluster.consumers());
+            disk.erase(log, revision);
+        });
+    }
+
+    @Override
+    public int workerOf(String entity) {
+        return cluster.workerOf(entity);
+    }
+
+    @Override
+    public CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max) {
+        return request(() -> cluster.feed().read(entity -> workerOf(entity) == worker && Disk.typeOf(entity).equals(entityType), cursor, max));
+    }
+
+    @Override
+    public CompletableFuture<String> feedEnd() {
+        return request(cluster.feed()::end);
+    }
+
+    @Override
+    public CompletableFuture<List<String>> consumersOf(String entityType) {
+        return request(() -> Cluster.namesOf(entityType, cluster.consumers()));
+    }
+
+    @Override
+    public Schedule schedule() {
+        return new Timers();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> changeTimers(String owner, long expectedHead, EventRecord event, List<Schedule.Change> changes) {
+        return request(() -> {
+            if (!store(owner, expectedHead, List.of(event))) return false;
+            for (var change : changes) {
+                loop.trace(() -> node + " " + Lines.of(change));
+                disk.timers(owner).change(change);
+                if (!change.isCancellation()) cluster.onTimer(node, change.timer());
+            }
+            return true;
+        });
+    }
+
+    private final class Timers implements Schedule {
+        @Override
+        public CompletableFuture<List<Timer>> due(String owner, long untilMillis, int max) {
+            return request(() -> disk.timers(owner).due(untilMillis, max));
+        }
+
+        @Override
+        public CompletableFuture<List<Timer>> of(String owner, String entity) {
+            return request(() -> disk.timers(owner).of(entity));
+        }
+
+        @Override
+        public CompletableFuture<Void> remove(String owner, List<Timer> done) {
+            return write(() -> done.forEach(disk.timers(owner)::remove));
+        }
+
+        @Override
+        public CompletableFuture<Void> postpone(String owner, List<Postponement> later) {
+            return write(() -> later.forEach(disk.timers(owner)::postpone));
+        }
+    }
+}

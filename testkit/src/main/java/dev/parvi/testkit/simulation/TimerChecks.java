@@ -1,0 +1,99 @@
+package dev.parvi.testkit.simulation;
+
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.delivery.DeliveryContext;
+import dev.parvi.entity.delivery.Schedule;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Checks that no timer is early, none is sent although it was cancelled in time, and none is lost. */
+final class TimerChecks {
+    private final EventLoop loop;
+    private final Disk disk;
+
+    /** The names of the timers that each event sets, replaces or cancels. */
+    private final Map<Delivered, Set<String>> changed = new HashMap<>();
+
+    private final Map<Checks.Key, Planned> planned = new LinkedHashMap<>();
+
+    /** For each timer that was sent, a time of the loop before which it was not due on the clock of its sender. */
+    private final Map<Checks.Key, Long> sent = new HashMap<>();
+
+    private final Set<Checks.Key> answered = new HashSet<>();
+
+    /** The entities whose timers are not certain, because deliveries of an event have differed. */
+    private final Set<String> exempt = new HashSet<>();
+
+    private record Planned(Delivered by, String name, long timeMillis) {
+        @Override
+        public String toString() {
+            return "the timer \"" + name + "\" from " + by;
+        }
+    }
+
+    TimerChecks(EventLoop loop, Disk disk) {
+        this.loop = loop;
+        this.disk = disk;
+    }
+
+    void addAll(TimerChecks other) {
+        changed.putAll(other.changed);
+        planned.putAll(other.planned);
+        sent.putAll(other.sent);
+        answered.addAll(other.answered);
+        exempt.addAll(other.exempt);
+    }
+
+    /** @param mayDiffer whether two releases may have handled the event */
+    void onHandled(Delivered event, DeliveryContext context, boolean mayDiffer) {
+        var changes = context.timers();
+        var names = changes.stream().map(Schedule.Change::name).collect(Collectors.toSet());
+        var earlier = changed.putIfAbsent(event, names);
+        if (mayDiffer && earlier != null && !earlier.equals(names)) exempt(event);
+        if (earlier != null) return;
+        for (var change : changes)
+            if (!change.isCancellation()) planned.put(Checks.Key.of(context.commandOf(change)), new Planned(event, change.name(), change.timeMillis()));
+    }
+
+    void exempt(Delivered event) {
+        exempt.add(event.entity());
+    }
+
+    void onSent(EntityCommand command, Node sender) {
+        var millis = command.notBefore().toEpochMilli();
+        if (sender.millis() < millis) loop.fail(sender + " sends the timer " + Lines.of(command) + " " + (millis - sender.millis()) + " ms early");
+        sent.merge(Checks.Key.of(command), sender.earliestTimeOf(millis), Math::max);
+    }
+
+    void onAnswered(EntityCommand command) {
+        if (command.notBefore().isAfter(Instant.EPOCH)) answered.add(Checks.Key.of(command));
+    }
+
+    /** Call it when all events are handled: only then is it known which of them cancel a timer. */
+    void atEnd(List<EventConsumer<?>> consumers, long horizonMillis) {
+        planned.forEach((key, timer) -> {
+            var entity = timer.by.entity();
+            if (exempt.contains(entity) || !Cluster.namesOf(Disk.typeOf(entity), consumers).contains(timer.by.consumer())) return;
+            var cancelledBy = cancellation(timer);
+            if (sent.containsKey(key) && cancelledBy <= disk.headBefore(entity, sent.get(key)))
+                loop.fail(timer + " was sent, although revision " + cancelledBy + " had cancelled it in time");
+            if (cancelledBy == Long.MAX_VALUE && disk.erased(entity) == 0 && timer.timeMillis <= horizonMillis && !answered.contains(key))
+                loop.fail(timer + " never got an outcome");
+        });
+    }
+
+    /** Returns the revision of the first event that cancels or replaces the timer. */
+    private long cancellation(Planned timer) {
+        for (var revision = timer.by.revision() + 1; revision <= disk.head(timer.by.entity()); revision++) {
+            var names = changed.getOrDefault(timer.by.at(revision), Set.of());
+            if (names.contains(timer.name) || names.contains(Schedule.Change.ALL)) return revision;
+        }
+        return Long.MAX_VALUE;
+    }
+}

@@ -1,0 +1,183 @@
+package dev.parvi.testkit.simulation;
+
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.EntityIds;
+import dev.parvi.entity.delivery.Purger;
+import dev.parvi.entity.delivery.Tick;
+import dev.parvi.entity.delivery.Worker;
+import dev.parvi.entity.delivery.WorkerHost;
+import dev.parvi.protobuf.HeldEntity;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One live copy of a worker.
+ *
+ * <p>An idle worker polls ten times a second, which would be most of a run. It is therefore called the later the longer it has been idle, as on a
+ * busy node, until {@link #alert} announces work.
+ */
+final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
+    private static final int IDLE_FACTOR = 4;
+    private static final int IDLE_MILLIS_MAX = 60_000;
+
+    private final Node node;
+    private final Cluster cluster;
+    private final EventLoop loop;
+    private final EventConsumer<?> consumer;
+    private final int number;
+    private final int deliveriesMax;
+    private final Worker worker;
+    private long activeAt;
+    private boolean isWoken;
+
+    /** The time of the call that is planned; calls that were planned for other times do nothing. */
+    private long plannedAt = Tick.NEVER;
+
+    WorkerCopy(Node node, Cluster cluster, EventConsumer<?> consumer, int number) {
+        this.node = node;
+        this.cluster = cluster;
+        this.loop = cluster.loop();
+        this.consumer = consumer;
+        this.number = number;
+        this.deliveriesMax = loop.oneOf(2, 16);
+        this.worker = new Worker(consumer instanceof Purger ? consumer : ObservedConsumer.of(consumer, node, cluster), number, this);
+        loop.trace(() -> this + " starts");
+        alert();
+    }
+
+    void alert() {
+        activeAt = loop.now();
+        wake();
+    }
+
+    void stop() {
+        loop.trace(() -> this + " is asked to stop");
+        worker.stop();
+        alert();
+    }
+
+    /** Lets the deliveries of a crashed node reach their time limit, so that no thread waits for them for ever. */
+    void releaseThreads() {
+        worker.stop();
+        worker.advance(new Tick(node.millis(), loop.now() + Duration.ofDays(1).toMillis()));
+    }
+
+    boolean hasEnded() {
+        return worker.hasEnded() || node.hasCrashed();
+    }
+
+    /** Consumers that block call it on their threads, while the loop waits for them. */
+    @Override
+    public synchronized void wake() {
+        if (!cluster.threads().isOurs()) loop.fail(consumer.name() + " awaits the work of another thread, which a simulation cannot repeat; give it a fake");
+        else if (!isWoken) node.after(0, this::advance);
+        isWoken = true;
+    }
+
+    private void advance() {
+        if (worker.hasEnded()) return;
+        var now = new Tick(node.millis(), loop.now());
+        long next;
+        do {
+            loop.countStep();
+            isWoken = false;
+            next = worker.advance(now);
+        } while (next <= now.uptime() && !worker.hasEnded());
+        if (next == Tick.NEVER) return;
+        var at = cluster.skipsPolls() ? Math.max(next, now.uptime() + Math.min((now.uptime() - activeAt) * IDLE_FACTOR, IDLE_MILLIS_MAX)) : next;
+        if (at >= plannedAt) return;
+        plannedAt = at;
+        loop.after(at - now.uptime(), () -> {
+            if (plannedAt != at) return;
+            plannedAt = Tick.NEVER;
+            wake();
+        });
+    }
+
+    @Override
+    public Runnable run(Runnable code) {
+        activeAt = loop.now();
+        if (node.hasCrashed()) cluster.threads().run(code);
+        else node.after(loop.below(3), () -> cluster.threads().run(code));
+        return () -> {};
+    }
+
+    @Override
+    public EntityClient client() {
+        return command -> {
+            activeAt = loop.now();
+            return cluster.send(node, command);
+        };
+    }
+
+    @Override
+    public DeliveryStore store() {
+        return node.store();
+    }
+
+    @Override
+    public @Nullable EntityType<?, ?> type(String name) {
+        var entity = cluster.application().entities().get(name);
+        return entity == null ? null : entity.type();
+    }
+
+    @Override
+    public List<String> consumers() {
+        return Cluster.namesOf(consumer.type().name(), node.consumers());
+    }
+
+    @Override
+    public int idBytesMax() {
+        return EntityIds.BYTES_MAX;
+    }
+
+    @Override
+    public int deliveriesMax() {
+        return deliveriesMax;
+    }
+
+    @Override
+    public Observer observer() {
+        return this;
+    }
+
+    @Override
+    public void onFailed(HeldEntity held, Throwable failure) {
+        loop.trace(() -> this + " holds " + held.getEntity() + " at " + held.getRevision() + ": " + failure);
+    }
+
+    @Override
+    public void onTimer(EntityCommand command, long latenessMillis) {
+        loop.trace(() -> this + " sends the timer " + Lines.of(command));
+        cluster.checks().timers().onSent(command, node);
+    }
+
+    @Override
+    public void warn(String sentence) {
+        activeAt = loop.now();
+        loop.trace(() -> this + " " + sentence);
+        if (sentence.startsWith("failed") && !sentence.contains(Network.Fault.PREFIX) && !sentence.contains("another worker")) loop.fail(this + " " + sentence);
+    }
+
+    Node node() {
+        return node;
+    }
+
+    EventConsumer<?> consumer() {
+        return consumer;
+    }
+
+    int number() {
+        return number;
+    }
+
+    @Override
+    public String toString() {
+        return node + " " + consumer.name() + "/" + number;
+    }
+}

@@ -1,0 +1,112 @@
+package dev.parvi.testkit;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.StepLog;
+import dev.parvi.entity.outcomes.OutcomeLog;
+import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.OutcomeEntry;
+import dev.parvi.testkit.shop.OrderSteps;
+import dev.parvi.testkit.shop.Shop;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Shows that the simulation can fail: each test takes one mechanism away, and the seeds that pass with it must find the damage. */
+final class BrokenVariantsTest {
+    @Test
+    void outcomes_without_events_are_not_stored() {
+        assertFound("has two outcomes", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
+                var isDropped = log.startsWith(OutcomeLog.PREFIX) && events.get(0).hasOutcome() && !events.get(0).getOutcome().getRequestDigest().isEmpty();
+                return isDropped ? completedFuture(true) : super.append(log, expectedHead, events);
+            }
+        });
+    }
+
+    @Test
+    void intents_are_not_stored() {
+        assertFound("has another outcome too", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
+                var isIntent = log.startsWith(OutcomeLog.PREFIX)
+                        && new Entry(log, 0, events.get(0)).payload(OutcomeEntry.getDefaultInstance()).getEventsCount() > 0;
+                return isIntent ? completedFuture(true) : super.append(log, expectedHead, events);
+            }
+        });
+    }
+
+    @Test
+    void the_steps_of_a_changed_consumer_are_forgotten() {
+        assertFound("money is not conserved", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<List<Entry>> find(String log, String key, long head) {
+                return log.startsWith(StepLog.PREFIX) ? completedFuture(List.of()) : super.find(log, key, head);
+            }
+        });
+    }
+
+    @Test
+    void a_purge_sees_no_consumers() {
+        assertFound("was purged before it was handled", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<List<String>> consumersOf(String entityType) {
+                return completedFuture(List.of());
+            }
+        });
+    }
+
+    /** The catalog of a real store refuses such a release. */
+    @Test
+    void a_release_renames_a_consumer() {
+        assertFound("(twice|money is not conserved)", Shop.simulation().with(new OrderSteps()).nextRelease(new OrderSteps.Renamed()));
+    }
+
+    @Test
+    void a_lost_cursor_starts_from_the_beginning() {
+        assertFound("no operator has reset the consumer", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max) {
+                return super.feed(worker, entityType, cursor, max).exceptionallyCompose(failure -> failure instanceof CursorLost
+                        ? super.feed(worker, entityType, "", max)
+                        : CompletableFuture.failedFuture(failure));
+            }
+        });
+    }
+
+    @Test
+    void an_import_starts_from_the_beginning() {
+        assertFound("no operator has reset the consumer", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<Long> head(String log) {
+                return log.contains(".imports/") ? completedFuture(0L) : super.head(log);
+            }
+        });
+    }
+
+    /** A due timer asks for the head of its entity, to learn which events it must wait for. */
+    @Test
+    void timers_ignore_undelivered_events() {
+        assertFound("had cancelled it in time", SimulationTest.shop().stores(store -> store, store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<Long> head(String log) {
+                return log.startsWith("order/") ? completedFuture(0L) : super.head(log);
+            }
+        }));
+    }
+
+    private static void assertFound(String violation, UnaryOperator<DeliveryStore> broken) {
+        assertFound(violation, SimulationTest.shop().stores(broken, broken));
+    }
+
+    private static void assertFound(String violation, Simulation simulation) {
+        assertThatThrownBy(() -> simulation.run(SimulationTest.SEEDS))
+                .isInstanceOf(AssertionError.class)
+                .message()
+                .matches("(?s)seed \\d+: [^\n]*" + violation + ".*");
+    }
+}
