@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An event may cancel or replace a timer. When a timer is due, the revision of its entity is therefore read from the store, and the timer waits
  * until all events up to it are handled. The worker knows this of entities whose events it has delivered. Of others, it knows that they have no
- * undelivered events once it has read the feed to its end, late enough for their last event to be in it.
+ * undelivered events once it has read the feed to its end, late enough for their last event to be in it. The time of that event does
+ * not show this, because it is from another clock.
  */
 final class DueTimers {
     /** Limits the load after an outage, when many timers are late. */
@@ -47,6 +49,10 @@ final class DueTimers {
     /** The longest time until the feed of any store contains an event, unless it reports a delay. */
     private static final Duration FEED_DELAY_MAX = Duration.ofSeconds(10);
 
+    private static final Duration READ_AHEAD = READ_EVERY.plus(FEED_DELAY_MAX).plusSeconds(1);
+    private static final Duration SEEN_FOR = Duration.ofMinutes(10);
+    private static final int SEEN_MAX = 50_000;
+
     private static final Duration RETRY_MIN = Duration.ofMillis(250);
     private static final Duration RETRY_MAX = Duration.ofMinutes(5);
     private static final Duration HELD_MIN = Duration.ofSeconds(1);
@@ -54,6 +60,7 @@ final class DueTimers {
 
     private final WorkerHost host;
     private final String consumer;
+    private final PositionLog log;
     private final String owner;
     private final Lanes lanes;
     private final long startedMillis;
@@ -67,6 +74,12 @@ final class DueTimers {
     /** The timers whose changes were stored during the current request, which may still return them. */
     private final Set<Name> changed = new HashSet<>();
 
+    /** By entity, oldest first. */
+    private final Map<String, Seen> seen = new LinkedHashMap<>();
+
+    /** The entities of timers that are due soon, if nothing is known of them. */
+    private final Set<String> unseen = new LinkedHashSet<>();
+
     /** One request at a time, so that a read never returns a timer that is being removed or postponed. */
     private @Nullable CompletableFuture<Consumer<Tick>> request;
 
@@ -79,10 +92,11 @@ final class DueTimers {
     /** The uptime at which the last read that reached the end of the feed began, less the delay that it reported. */
     private long feedEndAt = -1;
 
-    DueTimers(WorkerHost host, String consumer, String owner, Lanes lanes, Tick now) {
+    DueTimers(WorkerHost host, String consumer, PositionLog log, Lanes lanes, Tick now) {
         this.host = host;
         this.consumer = consumer;
-        this.owner = owner;
+        this.log = log;
+        this.owner = log.name();
         this.lanes = lanes;
         this.startedMillis = now.millis();
     }
@@ -128,6 +142,7 @@ final class DueTimers {
         if (!done.isEmpty() || !later.isEmpty()) request = host.watch(settle());
         else if (running >= RUNNING_MAX || due.size() >= DUE_MAX) return Tick.NEVER;
         else if (nextAt <= now.uptime()) request = host.watch(read(now));
+        else if (!unseen.isEmpty()) request = host.watch(look());
         return request == null ? nextAt : Tick.NEVER;
     }
 
@@ -150,16 +165,19 @@ final class DueTimers {
         var max = due.size() + changing.size() + RUNNING_MAX;
         return host.store()
                 .schedule()
-                .due(owner, now.millis() + READ_EVERY.toMillis(), max)
+                .due(owner, now.millis() + READ_AHEAD.toMillis(), max)
                 .thenApply(timers -> at -> onRead(timers, timers.size() == max, at));
     }
 
     private void onRead(List<Timer> timers, boolean isFull, Tick now) {
+        for (var oldest = seen.values().iterator(); oldest.hasNext() && oldest.next().inFeedAt < now.uptime() - SEEN_FOR.toMillis(); ) oldest.remove();
+        unseen.clear();
         var settled = new HashSet<>(done);
         later.forEach(each -> settled.add(each.timer()));
         for (var timer : timers) {
             var name = new Name(timer.entity(), timer.name());
             var known = due.get(name);
+            if (timer.timeMillis() > now.millis() && isUnknown(timer.entity())) unseen.add(timer.entity());
             if (timer.timeMillis() > now.millis()) nextMillis = Math.min(nextMillis, timer.timeMillis());
             else if (isChanging(timer) || Name.isIn(changed, timer) || known != null && !known.timer.equals(timer))
                 nextMillis = Math.min(nextMillis, now.millis() + RETRY_MIN.toMillis());
@@ -167,6 +185,20 @@ final class DueTimers {
         }
         if (isFull)
             nextMillis = Math.min(nextMillis, timers.get(timers.size() - 1).timeMillis());
+    }
+
+    private boolean isUnknown(String entity) {
+        return lanes.handledRevision(entity) == 0 && !seen.containsKey(entity) && seen.size() < SEEN_MAX;
+    }
+
+    /** Reads the revisions of entities before their timers are due, so that the wait for the feed is over by then. */
+    private CompletableFuture<Consumer<Tick>> look() {
+        var heads = new LinkedHashMap<String, CompletableFuture<Long>>();
+        unseen.stream().limit(RUNNING_MAX).forEach(entity -> heads.put(entity, host.store().head(entity)));
+        unseen.clear();
+        return CompletableFuture.allOf(heads.values().toArray(CompletableFuture<?>[]::new)).handle((read, failure) -> now -> heads.forEach((entity, head) -> {
+            if (!head.isCompletedExceptionally()) seen.put(entity, new Seen(head.join(), now.after(FEED_DELAY_MAX)));
+        }));
     }
 
     /** Removes the timers whose commands have an outcome, and postpones the others. */
@@ -185,8 +217,11 @@ final class DueTimers {
                 .thenApply(stored -> now -> {});
     }
 
-    /** The last event of an entity. */
-    private record Head(long revision, long timeMillis) {}
+    /** The heads of an entity and of the worker's log of positions. */
+    private record Head(long revision, long position) {}
+
+    /** A revision of an entity, and the uptime after which a read of the feed contains its event. */
+    private record Seen(long revision, long inFeedAt) {}
 
     private record Name(String entity, String name) {
         static boolean isIn(Set<Name> names, Timer timer) {
@@ -203,6 +238,9 @@ final class DueTimers {
         /** The revision up to which the events of the entity must be handled, once it is read. */
         private long required = -1;
 
+        /** The head of the worker's log of positions, read after the timer. */
+        private long position;
+
         /** The uptime after which a read of the feed contains these events. */
         private long inFeedAt;
 
@@ -217,12 +255,17 @@ final class DueTimers {
             return reading != null || attempt != null;
         }
 
-        /** Takes the next step. Returns true if the timer is to be removed or postponed. */
+        /** Takes the next step. Returns true if the timer is to be removed, postponed or read again. */
         boolean isOver(boolean mayStart, Tick now) {
             try {
                 if (attempt != null) return attempt.isDone() && onAnswered(attempt, now);
                 if (reading != null && !reading.isDone()) return false;
                 if (reading != null) onHead(reading.join(), now);
+                // The clock was set back.
+                if (timer.timeMillis() > now.millis()) {
+                    nextMillis = Math.min(nextMillis, timer.timeMillis());
+                    return true;
+                }
                 if (required >= 0 && isHandled()) {
                     if (mayStart) send(now);
                     return false;
@@ -231,7 +274,7 @@ final class DueTimers {
                 if (lane != null && lane.attempts() > 0 && lane.next() > timer.revision())
                     return postpone(HELD_MIN, HELD_MAX, now);
                 if (required < 0 && mayStart) reading = host.watch(readHead());
-                return false;
+                return required >= 0 && lane == null && makesRoom(now);
             } catch (InvalidProtocolBufferException | RuntimeException failure) {
                 reading = null;
                 return retry(Failures.cause(failure).toString(), now);
@@ -239,34 +282,30 @@ final class DueTimers {
         }
 
         private CompletableFuture<Head> readHead() {
-            var known = handled();
-            return host.store()
-                    .head(timer.entity())
-                    .thenCompose(head -> head <= known
-                            ? CompletableFuture.completedFuture(new Head(head, 0))
-                            : host.store()
-                                    .read(timer.entity(), head, head, 1)
-                                    .handle((last, damaged) -> new Head(
-                                            head,
-                                            last == null || last.isEmpty()
-                                                    ? Long.MAX_VALUE
-                                                    : last.get(0).event().getTimeMillis())));
+            return host.store().head(timer.entity()).thenCompose(head -> head <= timer.revision()
+                    ? CompletableFuture.completedFuture(new Head(head, 0))
+                    : host.store().head(owner).thenApply(position -> new Head(head, position)));
         }
 
-        /** The age of an event compares two clocks, so it counts only if nothing else is known of the entity. */
         private void onHead(Head head, Tick now) {
             reading = null;
             required = head.revision;
-            var age = lanes.handledRevision(timer.entity()) > 0 ? 0 : Math.max(0, now.millis() - head.timeMillis);
-            inFeedAt = now.uptime() + Math.max(1, FEED_DELAY_MAX.toMillis() - age);
+            position = head.position;
+            var earlier = seen.get(timer.entity());
+            inFeedAt = earlier != null && earlier.revision >= required ? earlier.inFeedAt : now.after(FEED_DELAY_MAX);
         }
 
-        private long handled() {
-            return Math.max(timer.revision(), lanes.handledRevision(timer.entity()));
-        }
-
+        /** Until the worker has caught up with the stored position, the timer may be from another worker that is repeating old events. */
         private boolean isHandled() {
-            return handled() >= required || feedEndAt >= inFeedAt && lanes.of(timer.entity()) == null;
+            var handled = Math.max(timer.revision(), lanes.handledRevision(timer.entity()));
+            return log.head() >= position && (handled >= required || feedEndAt >= inFeedAt && lanes.of(timer.entity()) == null);
+        }
+
+        /** After an outage, many timers wait for the feed. They wait in the store, so that the next ones can begin to wait too. */
+        private boolean makesRoom(Tick now) {
+            if (due.size() < DUE_MAX / 2 || seen.size() >= SEEN_MAX || inFeedAt <= now.uptime()) return false;
+            seen.put(timer.entity(), new Seen(required, inFeedAt));
+            return later.add(new Postponement(timer, now.millis() + inFeedAt - now.uptime()));
         }
 
         private void send(Tick now) throws InvalidProtocolBufferException {

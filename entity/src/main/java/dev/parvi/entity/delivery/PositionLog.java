@@ -84,6 +84,11 @@ public final class PositionLog {
                 new IllegalStateException("revision " + revision + " of " + name + " is missing"));
     }
 
+    /** Returns the last revision that this instance has read or written. */
+    long head() {
+        return head;
+    }
+
     /** Returns whether another writer has stored something since the last call. */
     CompletableFuture<Boolean> isOutdated() {
         return store.head(name).thenApply(stored -> stored != head);

@@ -89,7 +89,8 @@ final class ScheduledCommands {
                                 revision,
                                 scheduled.millis,
                                 CommandEnvelopes.of(commandOf(name)).toBuilder()
-                                        .setNotBeforeMillis(scheduled.millis)
+                                        .clearDeadlineMillis()
+.setNotBeforeMillis(scheduled.millis)
                                         .build()
                                         .toByteString()))));
         return all;

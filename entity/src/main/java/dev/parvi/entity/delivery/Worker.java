@@ -189,7 +189,7 @@ public final class Worker {
             storedAt = now.uptime();
             checkedAt = now.uptime();
             lanes = new Lanes(host, session.consumer(), stored, outdated, this::onTimers);
-            timers = new DueTimers(host, consumer.name(), log.name(), lanes, now);
+            timers = new DueTimers(host, consumer.name(), log, lanes, now);
             host.observer().onHeld(lanes.heldCount());
         }
 
