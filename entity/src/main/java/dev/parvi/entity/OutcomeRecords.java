@@ -12,6 +12,9 @@ public final class OutcomeRecords {
     /** The revision in an outcome whose reply was removed with its deleted entity. The reply is empty then. */
     public static final long REPLY_ERASED = -1;
 
+    /** The same, if the event that caused the command had been handled by then. */
+    public static final long REPLY_ERASED_WHEN_DONE = -2;
+
     private OutcomeRecords() {}
 
     /** Returns the record of a completed command. */
@@ -72,8 +75,9 @@ public final class OutcomeRecords {
                 return Rejection.ofField(
                         Rejection.Code.valueOf(rejected.getCode()), rejected.getField(), rejected.getMessage());
             var reply = MessageBytes.parse(command.method().reply(), known.getReply());
+            var erased = known.getSenderDone() ? REPLY_ERASED_WHEN_DONE : REPLY_ERASED;
             return new CommandOutcome.Completed(
-                    known.getReplyErased() ? REPLY_ERASED : known.getRevision(), reply, true);
+                    known.getReplyErased() ? erased : known.getRevision(), reply, true);
         } catch (InvalidProtocolBufferException | IllegalArgumentException damaged) {
             return Rejection.causedBy(damaged, Rejection.Code.ENTITY_FAILED, "the stored outcome cannot be read");
         }

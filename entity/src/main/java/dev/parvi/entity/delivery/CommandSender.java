@@ -49,6 +49,9 @@ final class CommandSender implements EntityClient {
     /** A deleted entity whose reply the consumer did not get, or an empty string. */
     private String erased = "";
 
+    /** Whether such a reply shows that an earlier delivery has handled the event, with the steps that are recorded. */
+    private boolean wasHandled;
+
     private String lastProblem = "";
     private long differsAt = Tick.NEVER;
     private boolean isStalled;
@@ -123,28 +126,43 @@ final class CommandSender implements EntityClient {
         return true;
     }
 
-    /** Returns whether the scheduled commands of the completed delivery are recorded. Throws if they differ from earlier ones. */
+    /** Returns whether the changes of timers of the completed delivery are recorded. Throws if they differ from earlier ones. */
     boolean hasRecordedTimers() {
-        if (!context.isForced() && context.scheduled().steps(List.of()).isEmpty()) return true;
+        var scheduled = context.scheduled();
+        // A cancellation may depend on a reply, which a later delivery may not get any more.
+        var cancellations = taken.isEmpty() ? List.<PlannedStep>of() : scheduled.cancellations();
+        if (!context.isForced() && !wasHandled && cancellations.isEmpty() && scheduled.steps(List.of()).isEmpty()) return true;
         if (!steps.isReady()) return false;
-        var added = context.scheduled().steps(steps.recorded()).stream()
+        if (wasHandled) throw ended(new Withheld("the delivery differs from an earlier one: it lacks a scheduled command" + afterErased()));
+        var added = scheduled.steps(steps.recorded()).stream()
                 .filter(step -> !steps.contains(step))
                 .toList();
         if (!added.isEmpty() && !plan(added)) throw differs(describe(added.get(0)));
-        if (added.isEmpty() && context.isForced()) missing().forEach(context.scheduled()::withdraw);
-        return added.isEmpty();
+        if (!added.isEmpty()) return false;
+        var cancelled = cancellations.stream().filter(step -> !steps.contains(step)).toList();
+        if (!cancelled.isEmpty()) steps.add(cancelled, context.isForced());
+        else if (context.isForced()) missing().forEach(scheduled::withdraw);
+        return cancelled.isEmpty();
+    }
+
+    /** An erased reply explains a difference. The event needs no operator then, unless one of its scheduled commands cannot be made again. */
+    private RuntimeException ended(Withheld difference) {
+        if (!wasHandled || missing().stream().anyMatch(step -> !step.getDigest().isEmpty())) return difference;
+        return new HandledBefore(context.scheduled().changesAsIn(steps.recorded()));
     }
 
     private List<PlannedStep> missing() {
         return steps.missing(context.scheduled().steps(steps.recorded()));
     }
 
-    private Withheld differs(String added) {
+    private RuntimeException differs(String added) {
         var missing = missing();
-        return new Withheld("the delivery differs from an earlier one: it has " + added
-                + (missing.isEmpty()
-                        ? " after a command to " + erased + ", whose reply was removed with that entity"
-                        : " instead of " + describe(missing.get(0))));
+        var sentence = "the delivery differs from an earlier one: it has " + added;
+        return missing.isEmpty() ? new Withheld(sentence + afterErased()) : ended(new Withheld(sentence + " instead of " + describe(missing.get(0))));
+    }
+
+    private String afterErased() {
+        return " after a command to " + erased + ", whose reply was removed with that entity";
     }
 
     private static String describe(PlannedStep step) {
@@ -193,10 +211,13 @@ final class CommandSender implements EntityClient {
          * with outcomes come before all others, so an unchanged command finds its outcome before it could be executed again.
          */
         Command numbered() {
-            var isDerived = command.idempotencyKey().startsWith(context.key() + "/");
-            if (tried < 0 && attempts == 0 && isDerived && (context.isForced() || steps.isRenumbered()))
+            if (tried < 0 && attempts == 0 && hasDerivedKey() && (context.isForced() || steps.isRenumbered()))
                 tryNextNumber();
             return this;
+        }
+
+        private boolean hasDerivedKey() {
+            return command.idempotencyKey().startsWith(context.key() + "/");
         }
 
         private void tryNextNumber() {
@@ -254,10 +275,12 @@ final class CommandSender implements EntityClient {
 
         private void onOutcome(CommandOutcome outcome) {
             taken.add(command.idempotencyKey());
-            steps.onRepeated(step());
+            var isRepeated = steps.onRepeated(step());
             if (outcome instanceof Rejection rejection && !command.method().isQuery()) onRejected(command, rejection);
-            if (outcome instanceof CommandOutcome.Completed completed
-                    && completed.revision() == OutcomeRecords.REPLY_ERASED) erased = command.entity();
+            var revision = outcome instanceof CommandOutcome.Completed completed ? completed.revision() : 0;
+            if (revision < 0) erased = command.entity();
+            // Several events may share a key that the consumer has chosen.
+            wasHandled |= revision == OutcomeRecords.REPLY_ERASED_WHEN_DONE && isRepeated && hasDerivedKey() && !context.isForced();
             host.run(() -> answer.complete(outcome));
         }
 
@@ -265,8 +288,8 @@ final class CommandSender implements EntityClient {
             if (rejection.code() != Rejection.Code.KEY_REUSED) throw rejection;
             if (tried >= 0) tryNextNumber();
             else
-                throw new Withheld("the delivery differs from an earlier one: it has " + describe() + ", but "
-                        + rejection.message());
+                throw ended(new Withheld("the delivery differs from an earlier one: it has " + describe() + ", but "
+                        + rejection.message()));
         }
     }
 }

@@ -88,10 +88,10 @@ final class Delivery {
     /** Returns why the event must be delivered again, or null if it is handled. */
     @Nullable
     Throwable failure() {
-        return failure;
+        return failure instanceof HandledBefore ? null : failure;
     }
 
     List<Schedule.Change> timers() {
-        return context.timers();
+        return failure instanceof HandledBefore before ? before.timers() : context.timers();
     }
 }

@@ -53,7 +53,7 @@ final class Purge {
                         .thenCompose(read -> {
                             log = read;
                             return (isForced ? DONE : outcomes(read, page -> inTurn(page, this::requireSender)))
-                                    .thenCompose(done -> outcomes(read, this::keep))
+                                    .thenCompose(done -> outcomes(read, page -> keep(page, isForced)))
                                     .thenCompose(done -> eraseOutcomes(read));
                         })
                         .thenCompose(done -> store.erase(entity, tombstone - 1))
@@ -114,16 +114,18 @@ final class Purge {
                         || originOf(entry.event().getOutcome()).hasFinalOutcomes());
     }
 
-    private CompletableFuture<Void> keep(List<Logs.Entry> entries) {
+    private CompletableFuture<Void> keep(List<Logs.Entry> entries, boolean isForced) {
         return entries.isEmpty()
                 ? DONE
-                : append(entries.stream().map(this::erased).toList());
+                : append(entries.stream().map(entry -> erased(entry, isForced)).toList());
     }
 
     /** All commands with the key of an accepted one find it, so it has no origin. */
-    private OutcomeRecord erased(Logs.Entry entry) {
-        var erased = OutcomeRecords.erased(entry.event().getOutcome());
-        return entry.log().equals(entity) ? erased.toBuilder().clearOrigin().build() : erased;
+    private OutcomeRecord erased(Logs.Entry entry, boolean isForced) {
+        var erased = OutcomeRecords.erased(entry.event().getOutcome()).toBuilder();
+        if (!isForced) erased.setSenderDone(true);
+        if (entry.log().equals(entity)) erased.clearOrigin();
+        return erased.build();
     }
 
     private CompletableFuture<Void> append(List<OutcomeRecord> outcomes) {

@@ -96,6 +96,22 @@ final class ScheduledCommands {
         return all;
     }
 
+    /** Returns the cancellations by name, as steps without a receiver. */
+    synchronized List<PlannedStep> cancellations() {
+        return changes.keySet().stream()
+                .filter(name -> changes.get(name) == null && !name.equals(Change.ALL))
+                .map(name -> PlannedStep.newBuilder().setName(name).build())
+                .toList();
+    }
+
+    /** Returns the changes that earlier deliveries have made, given that this one has scheduled all their commands too. */
+    synchronized List<Change> changesAsIn(Collection<PlannedStep> earlier) {
+        var kept = steps(earlier).stream().filter(earlier::contains).map(PlannedStep::getName).collect(Collectors.toSet());
+        changes.keySet().removeIf(name -> !kept.contains(name) && !name.equals(Change.ALL));
+        for (var step : earlier) if (step.getReceiver().isEmpty() && !kept.contains(step.getName())) put(step.getName(), null);
+        return changes();
+    }
+
     synchronized EntityCommand commandOf(String name) {
         var scheduled = Objects.requireNonNull(changes.get(name));
         return withKey.apply(scheduled.command, keyOf(name)).withNotBefore(scheduled.time);

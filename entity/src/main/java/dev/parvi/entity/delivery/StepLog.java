@@ -74,7 +74,7 @@ public final class StepLog {
             var planned = entry.payload(PlannedSteps.getDefaultInstance());
             isRenumbered |= planned.getRenumbered();
             for (var step : planned.getStepsList())
-                if (recorded.add(step) && !repeated.contains(step)) missing.add(step);
+                if (recorded.add(step) && !repeated.contains(step) && !step.getReceiver().isEmpty()) missing.add(step);
         }
     }
 
@@ -87,10 +87,10 @@ public final class StepLog {
         return isRenumbered;
     }
 
-    /** Records that this delivery has repeated a step without a difference. */
-    void onRepeated(PlannedStep step) {
+    /** Records that this delivery has completed a step without a difference. Returns whether another delivery has stored it. */
+    boolean onRepeated(PlannedStep step) {
         repeated.add(step);
-        missing.remove(step);
+        return missing.remove(step);
     }
 
     /** Returns all steps, in the order in which they were stored. */
