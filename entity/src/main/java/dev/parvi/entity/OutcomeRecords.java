@@ -76,8 +76,7 @@ public final class OutcomeRecords {
                         Rejection.Code.valueOf(rejected.getCode()), rejected.getField(), rejected.getMessage());
             var reply = MessageBytes.parse(command.method().reply(), known.getReply());
             var erased = known.getSenderDone() ? REPLY_ERASED_WHEN_DONE : REPLY_ERASED;
-            return new CommandOutcome.Completed(
-                    known.getReplyErased() ? erased : known.getRevision(), reply, true);
+            return new CommandOutcome.Completed(known.getReplyErased() ? erased : known.getRevision(), reply, true);
         } catch (InvalidProtocolBufferException | IllegalArgumentException damaged) {
             return Rejection.causedBy(damaged, Rejection.Code.ENTITY_FAILED, "the stored outcome cannot be read");
         }

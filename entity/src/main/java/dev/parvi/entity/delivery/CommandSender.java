@@ -64,7 +64,7 @@ final class CommandSender implements EntityClient {
             Map<String, RefusedCommand> earlierRejections) {
         this.host = host;
         this.context = new DeliveryContext(consumer, event, this, host.idBytesMax());
-        this.steps = new StepLog(host, consumer.name(), event);
+        this.steps = new StepLog(host, consumer.name(), event, context::isForced);
         this.earlierRejections = earlierRejections;
     }
 
@@ -122,7 +122,7 @@ final class CommandSender implements EntityClient {
     /** Starts to record new steps. Returns false if they must wait, because they may replace steps of an earlier delivery. */
     private boolean plan(List<PlannedStep> added) {
         if (!context.isForced() && (!erased.isEmpty() || !missing().isEmpty())) return false;
-        steps.add(added, context.isForced());
+        steps.add(added);
         return true;
     }
 
@@ -131,16 +131,22 @@ final class CommandSender implements EntityClient {
         var scheduled = context.scheduled();
         // A cancellation may depend on a reply, which a later delivery may not get any more.
         var cancellations = taken.isEmpty() ? List.<PlannedStep>of() : scheduled.cancellations();
-        if (!context.isForced() && !wasHandled && cancellations.isEmpty() && scheduled.steps(List.of()).isEmpty()) return true;
+        if (!context.isForced()
+                && !wasHandled
+                && cancellations.isEmpty()
+                && scheduled.steps(List.of()).isEmpty()) return true;
         if (!steps.isReady()) return false;
-        if (wasHandled) throw ended(new Withheld("the delivery differs from an earlier one: it lacks a scheduled command" + afterErased()));
+        if (wasHandled)
+            throw ended(new Withheld(
+                    "the delivery differs from an earlier one: it lacks a scheduled command" + afterErased()));
         var added = scheduled.steps(steps.recorded()).stream()
                 .filter(step -> !steps.contains(step))
                 .toList();
         if (!added.isEmpty() && !plan(added)) throw differs(describe(added.get(0)));
         if (!added.isEmpty()) return false;
-        var cancelled = cancellations.stream().filter(step -> !steps.contains(step)).toList();
-        if (!cancelled.isEmpty()) steps.add(cancelled, context.isForced());
+        var cancelled =
+                cancellations.stream().filter(step -> !steps.contains(step)).toList();
+        if (!cancelled.isEmpty()) steps.add(cancelled);
         else if (context.isForced()) missing().forEach(scheduled::withdraw);
         return cancelled.isEmpty();
     }
@@ -158,7 +164,9 @@ final class CommandSender implements EntityClient {
     private RuntimeException differs(String added) {
         var missing = missing();
         var sentence = "the delivery differs from an earlier one: it has " + added;
-        return missing.isEmpty() ? new Withheld(sentence + afterErased()) : ended(new Withheld(sentence + " instead of " + describe(missing.get(0))));
+        return missing.isEmpty()
+                ? new Withheld(sentence + afterErased())
+                : ended(new Withheld(sentence + " instead of " + describe(missing.get(0))));
     }
 
     private String afterErased() {
@@ -280,7 +288,10 @@ final class CommandSender implements EntityClient {
             var revision = outcome instanceof CommandOutcome.Completed completed ? completed.revision() : 0;
             if (revision < 0) erased = command.entity();
             // Several events may share a key that the consumer has chosen.
-            wasHandled |= revision == OutcomeRecords.REPLY_ERASED_WHEN_DONE && isRepeated && hasDerivedKey() && !context.isForced();
+            wasHandled |= revision == OutcomeRecords.REPLY_ERASED_WHEN_DONE
+                    && isRepeated
+                    && hasDerivedKey()
+                    && !context.isForced();
             host.run(() -> answer.complete(outcome));
         }
 

@@ -170,7 +170,8 @@ final class DueTimers {
     }
 
     private void onRead(List<Timer> timers, boolean isFull, Tick now) {
-        for (var oldest = seen.values().iterator(); oldest.hasNext() && oldest.next().inFeedAt < now.uptime() - SEEN_FOR.toMillis(); ) oldest.remove();
+        for (var oldest = seen.values().iterator();
+                oldest.hasNext() && oldest.next().inFeedAt < now.uptime() - SEEN_FOR.toMillis(); ) oldest.remove();
         unseen.clear();
         var settled = new HashSet<>(done);
         later.forEach(each -> settled.add(each.timer()));
@@ -194,11 +195,15 @@ final class DueTimers {
     /** Reads the revisions of entities before their timers are due, so that the wait for the feed is over by then. */
     private CompletableFuture<Consumer<Tick>> look() {
         var heads = new LinkedHashMap<String, CompletableFuture<Long>>();
-        unseen.stream().limit(RUNNING_MAX).forEach(entity -> heads.put(entity, host.store().head(entity)));
+        unseen.stream()
+                .limit(RUNNING_MAX)
+                .forEach(entity -> heads.put(entity, host.store().head(entity)));
         unseen.clear();
-        return CompletableFuture.allOf(heads.values().toArray(CompletableFuture<?>[]::new)).handle((read, failure) -> now -> heads.forEach((entity, head) -> {
-            if (!head.isCompletedExceptionally()) seen.put(entity, new Seen(head.join(), now.after(FEED_DELAY_MAX)));
-        }));
+        return CompletableFuture.allOf(heads.values().toArray(CompletableFuture<?>[]::new))
+                .handle((read, failure) -> now -> heads.forEach((entity, head) -> {
+                    if (!head.isCompletedExceptionally())
+                        seen.put(entity, new Seen(head.join(), now.after(FEED_DELAY_MAX)));
+                }));
     }
 
     /** Removes the timers whose commands have an outcome, and postpones the others. */
@@ -282,9 +287,11 @@ final class DueTimers {
         }
 
         private CompletableFuture<Head> readHead() {
-            return host.store().head(timer.entity()).thenCompose(head -> head <= timer.revision()
-                    ? CompletableFuture.completedFuture(new Head(head, 0))
-                    : host.store().head(owner).thenApply(position -> new Head(head, position)));
+            return host.store()
+                    .head(timer.entity())
+                    .thenCompose(head -> head <= timer.revision()
+                            ? CompletableFuture.completedFuture(new Head(head, 0))
+                            : host.store().head(owner).thenApply(position -> new Head(head, position)));
         }
 
         private void onHead(Head head, Tick now) {
@@ -298,7 +305,8 @@ final class DueTimers {
         /** Until the worker has caught up with the stored position, the timer may be from another worker that is repeating old events. */
         private boolean isHandled() {
             var handled = Math.max(timer.revision(), lanes.handledRevision(timer.entity()));
-            return log.head() >= position && (handled >= required || feedEndAt >= inFeedAt && lanes.of(timer.entity()) == null);
+            return log.head() >= position
+                    && (handled >= required || feedEndAt >= inFeedAt && lanes.of(timer.entity()) == null);
         }
 
         /** After an outage, many timers wait for the feed. They wait in the store, so that the next ones can begin to wait too. */

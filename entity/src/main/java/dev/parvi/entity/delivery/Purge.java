@@ -57,7 +57,7 @@ final class Purge {
                                     .thenCompose(done -> eraseOutcomes(read));
                         })
                         .thenCompose(done -> store.erase(entity, tombstone - 1))
-                        .thenCompose(done -> inTurn(receivers, this::eraseSteps)));
+                        .thenCompose(done -> inTurn(receivers, consumer -> StepLog.erase(store, consumer, entity, tombstone))));
     }
 
     private CompletableFuture<List<String>> consumersOf(String entityType) {
@@ -139,11 +139,6 @@ final class Purge {
     private CompletableFuture<Void> eraseOutcomes(OutcomeLog read) {
         if (read.head() == 0) return DONE;
         return (log == read ? append(List.of()) : DONE).thenCompose(done -> store.erase(read.name(), read.head()));
-    }
-
-    private CompletableFuture<Void> eraseSteps(String consumer) {
-        var name = StepLog.name(consumer, entity);
-        return store.head(name).thenCompose(head -> head == 0 ? DONE : store.erase(name, head));
     }
 
     private static <T> CompletableFuture<Void> inTurn(List<T> all, Function<T, CompletableFuture<Void>> step) {

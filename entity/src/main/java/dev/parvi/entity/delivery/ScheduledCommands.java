@@ -90,7 +90,7 @@ final class ScheduledCommands {
                                 scheduled.millis,
                                 CommandEnvelopes.of(commandOf(name)).toBuilder()
                                         .clearDeadlineMillis()
-.setNotBeforeMillis(scheduled.millis)
+                                        .setNotBeforeMillis(scheduled.millis)
                                         .build()
                                         .toByteString()))));
         return all;
@@ -106,9 +106,13 @@ final class ScheduledCommands {
 
     /** Returns the changes that earlier deliveries have made, given that this one has scheduled all their commands too. */
     synchronized List<Change> changesAsIn(Collection<PlannedStep> earlier) {
-        var kept = steps(earlier).stream().filter(earlier::contains).map(PlannedStep::getName).collect(Collectors.toSet());
+        var kept = steps(earlier).stream()
+                .filter(earlier::contains)
+                .map(PlannedStep::getName)
+                .collect(Collectors.toSet());
         changes.keySet().removeIf(name -> !kept.contains(name) && !name.equals(Change.ALL));
-        for (var step : earlier) if (step.getReceiver().isEmpty() && !kept.contains(step.getName())) put(step.getName(), null);
+        for (var step : earlier)
+            if (step.getReceiver().isEmpty() && !kept.contains(step.getName())) put(step.getName(), null);
         return changes();
     }
 

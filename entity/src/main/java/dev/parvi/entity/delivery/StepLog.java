@@ -1,5 +1,6 @@
 package dev.parvi.entity.delivery;
 
+import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.PlannedStep;
@@ -11,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,8 @@ public final class StepLog {
     private final WorkerHost host;
     private final String log;
     private final String revision;
+    private final boolean isTombstone;
+    private final BooleanSupplier isForced;
     private final Set<PlannedStep> recorded = new LinkedHashSet<>();
 
     /** The steps of other deliveries that this one has not repeated yet. */
@@ -37,13 +41,15 @@ public final class StepLog {
     private long head = -1;
     private boolean isRenumbered;
 
-    StepLog(WorkerHost host, String consumer, Logs.Entry event) {
+    StepLog(WorkerHost host, String consumer, Logs.Entry event, BooleanSupplier isForced) {
+        this.isForced = isForced;
         this.host = host;
         this.log = name(consumer, event.log());
         this.revision = Long.toString(event.revision());
+        this.isTombstone = CommandPipeline.isTombstone(event.event());
     }
 
-    static String name(String consumer, String entity) {
+    private static String name(String consumer, String entity) {
         return PREFIX + consumer + "/" + entity;
     }
 
@@ -62,10 +68,29 @@ public final class StepLog {
     private CompletableFuture<Runnable> read() {
         return host.store()
                 .head(log)
-                .thenCompose(stored -> (stored == 0
-                                ? CompletableFuture.completedFuture(List.<Logs.Entry>of())
-                                : host.store().find(log, revision, stored))
+                .thenCompose(stored -> (stored == 0 ? CompletableFuture.completedFuture(List.<Logs.Entry>of()) : find(stored))
                         .thenApply(found -> () -> onRead(stored, found)));
+    }
+
+    /** A replaced worker may still deliver an event that was purged with its steps. Those of the tombstone remain. */
+    private CompletableFuture<List<Logs.Entry>> find(long stored) {
+        return host.store().find(log, revision, stored).thenCompose(found -> isTombstone || isForced.getAsBoolean()
+                ? CompletableFuture.completedFuture(found)
+                : host.store().read(log, 1, 1, 1).thenApply(first -> {
+                    if (first.isEmpty()) throw new Withheld("the record of earlier deliveries was purged with the deleted entity");
+                    return found;
+                }));
+    }
+
+    /** Removes the steps of the events before a tombstone, which can still be delivered again. */
+    static CompletableFuture<Void> erase(Logs logs, String consumer, String entity, long tombstone) {
+        var log = name(consumer, entity);
+        return logs.head(log).thenCompose(head -> head == 0
+                ? CompletableFuture.completedFuture(null)
+                : logs.find(log, Long.toString(tombstone), head).thenCompose(kept -> {
+                    var last = kept.isEmpty() ? head : kept.get(0).revision() - 1;
+                    return last == 0 ? CompletableFuture.completedFuture(null) : logs.erase(log, last);
+                }));
     }
 
     private void onRead(long stored, List<Logs.Entry> found) {
@@ -74,7 +99,9 @@ public final class StepLog {
             var planned = entry.payload(PlannedSteps.getDefaultInstance());
             isRenumbered |= planned.getRenumbered();
             for (var step : planned.getStepsList())
-                if (recorded.add(step) && !repeated.contains(step) && !step.getReceiver().isEmpty()) missing.add(step);
+                if (recorded.add(step)
+                        && !repeated.contains(step)
+                        && !step.getReceiver().isEmpty()) missing.add(step);
         }
     }
 
@@ -105,18 +132,19 @@ public final class StepLog {
     }
 
     /** Starts to store steps, or the first of them. If another delivery has stored some meanwhile, the log is read again instead. */
-    void add(List<PlannedStep> steps, boolean isForced) {
+    void add(List<PlannedStep> steps) {
+        var renumbers = isForced.getAsBoolean();
         var first = new ArrayList<>(steps.subList(0, Math.min(steps.size(), APPENDED_MAX)));
         var event = Logs.event(PlannedSteps.newBuilder()
                         .addAllSteps(first)
-                        .setRenumbered(isForced)
+                        .setRenumbered(renumbers)
                         .build())
                 .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey(revision))
                 .build();
         request = host.watch(host.store().append(log, head, List.of(event)).thenApply(isStored -> () -> {
             head = isStored ? head + 1 : -1;
             if (isStored) recorded.addAll(first);
-            isRenumbered |= isStored && isForced;
+            isRenumbered |= isStored && renumbers;
         }));
     }
 }
