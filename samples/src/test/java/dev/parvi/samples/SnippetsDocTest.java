@@ -26,7 +26,8 @@ final class SnippetsDocTest {
                 .map(SnippetsDocTest::withoutIndent)
                 .collect(Collectors.joining());
 
-        var snippets = snippets(ROOT.resolve("docs/testing.md"));
+        var snippets = Stream.of("docs/testing.md", "docs/simulation.md")
+                .flatMap(page -> snippets(ROOT.resolve(page)).stream());
 
         assertThat(snippets)
                 .isNotEmpty()

@@ -113,7 +113,7 @@ public final class Simulation {
     }
 
     /**
-     * Runs the seeds from 1 to this number, or those of the property {@link #SEEDS}. Prints the progress of a long run.
+     * Runs the seeds from 1 to this number, or those of the property {@link #SEEDS}. Logs the progress of a long run.
      *
      * @throws AssertionError at the first violation, with its seed and the end of its trace
      */
@@ -122,7 +122,7 @@ public final class Simulation {
         var ends = range.split("\\.\\.", -1);
         if (!range.matches("\\d{1,18}\\.\\.\\d{1,18}") || Long.parseLong(ends[0]) > Long.parseLong(ends[1]))
             throw new IllegalArgumentException("the seeds must be a range such as 1..1000, not " + range);
-        seeds().run(Long.parseLong(ends[0]), Long.parseLong(ends[1]), System.out::println);
+        seeds().run(Long.parseLong(ends[0]), Long.parseLong(ends[1]));
     }
 
     /**
@@ -139,14 +139,23 @@ public final class Simulation {
         requireValid(consumers);
         requireValid(nextRelease);
         return new Seeds(new Application(
-                entities, List.copyOf(consumers), nextRelease, setUp, clients, result -> invariant.accept(new World(result)), horizon, entityStores, workerStores));
+                entities,
+                List.copyOf(consumers),
+                nextRelease,
+                setUp,
+                clients,
+                result -> invariant.accept(new World(result)),
+                horizon,
+                entityStores,
+                workerStores));
     }
 
     private void requireValid(List<EventConsumer<?>> release) {
         var names = new HashSet<String>();
         for (var consumer : release) {
             entity(consumer.type());
-            if (!names.add(consumer.name())) throw new IllegalArgumentException("two consumers are called " + consumer.name());
+            if (!names.add(consumer.name()))
+                throw new IllegalArgumentException("two consumers are called " + consumer.name());
         }
     }
 
@@ -170,7 +179,8 @@ public final class Simulation {
             forEach(type, (id, history) -> {
                 var pipeline = CommandPipeline.of(entity(type), id, LIMITS);
                 for (var event : history) pipeline.replay(event, pipeline.revision() + 1);
-                if (!pipeline.isDeleted()) states.put(id, parse(type.initialState(), pipeline.state().toByteString()));
+                if (!pipeline.isDeleted())
+                    states.put(id, parse(type.initialState(), pipeline.state().toByteString()));
             });
             return states;
         }
@@ -178,10 +188,14 @@ public final class Simulation {
         /** Returns the events of the entities of a type by id, also those that were purged after a deletion. */
         public <E extends Message> Map<String, List<E>> events(EntityType<?, E> type) {
             var events = new TreeMap<String, List<E>>();
-            forEach(type, (id, history) -> events.put(id, history.stream()
-                    .filter(event -> !CommandPipeline.isTombstone(event))
-                    .map(event -> parse(type.event(), event.getPayload()))
-                    .toList()));
+            forEach(
+                    type,
+                    (id, history) -> events.put(
+                            id,
+                            history.stream()
+                                    .filter(event -> !CommandPipeline.isTombstone(event))
+                                    .map(event -> parse(type.event(), event.getPayload()))
+                                    .toList()));
             return events;
         }
 

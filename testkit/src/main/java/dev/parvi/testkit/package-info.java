@@ -6,7 +6,8 @@
  * decides every command twice, and after every command it replays the whole history from the start and from snapshots. Code that reads a
  * clock, uses random numbers or keeps data between calls fails in the test.
  *
- * <p>{@link dev.parvi.testkit.InMemoryEntities} is a client for tests of code that calls entities.
+ * <p>{@link dev.parvi.testkit.InMemoryEntities} is a client for tests of code that calls entities. {@link dev.parvi.testkit.Simulation} runs entities and
+ * consumers under faults.
  */
 @NullMarked
 package dev.parvi.testkit;

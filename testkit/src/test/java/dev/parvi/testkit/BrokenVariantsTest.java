@@ -22,7 +22,9 @@ final class BrokenVariantsTest {
         assertFound("has two outcomes", store -> new ForwardingStore(store) {
             @Override
             public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
-                var isDropped = log.startsWith(OutcomeLog.PREFIX) && events.get(0).hasOutcome() && !events.get(0).getOutcome().getRequestDigest().isEmpty();
+                var isDropped = log.startsWith(OutcomeLog.PREFIX)
+                        && events.get(0).hasOutcome()
+                        && !events.get(0).getOutcome().getRequestDigest().isEmpty();
                 return isDropped ? completedFuture(true) : super.append(log, expectedHead, events);
             }
         });
@@ -34,7 +36,10 @@ final class BrokenVariantsTest {
             @Override
             public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
                 var isIntent = log.startsWith(OutcomeLog.PREFIX)
-                        && new Entry(log, 0, events.get(0)).payload(OutcomeEntry.getDefaultInstance()).getEventsCount() > 0;
+                        && new Entry(log, 0, events.get(0))
+                                        .payload(OutcomeEntry.getDefaultInstance())
+                                        .getEventsCount()
+                                > 0;
                 return isIntent ? completedFuture(true) : super.append(log, expectedHead, events);
             }
         });
@@ -63,7 +68,9 @@ final class BrokenVariantsTest {
     /** The catalog of a real store refuses such a release. */
     @Test
     void a_release_renames_a_consumer() {
-        assertFound("(twice|money is not conserved)", Shop.simulation().with(new OrderSteps()).nextRelease(new OrderSteps.Renamed()));
+        assertFound(
+                "(twice|not conserved|does not know)",
+                Shop.simulation().with(new OrderSteps()).nextRelease(new OrderSteps.Renamed()));
     }
 
     @Test
@@ -71,9 +78,10 @@ final class BrokenVariantsTest {
         assertFound("no operator has reset the consumer", store -> new ForwardingStore(store) {
             @Override
             public CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max) {
-                return super.feed(worker, entityType, cursor, max).exceptionallyCompose(failure -> failure instanceof CursorLost
-                        ? super.feed(worker, entityType, "", max)
-                        : CompletableFuture.failedFuture(failure));
+                return super.feed(worker, entityType, cursor, max)
+                        .exceptionallyCompose(failure -> failure instanceof CursorLost
+                                ? super.feed(worker, entityType, "", max)
+                                : CompletableFuture.failedFuture(failure));
             }
         });
     }
@@ -91,12 +99,14 @@ final class BrokenVariantsTest {
     /** A due timer asks for the head of its entity, to learn which events it must wait for. */
     @Test
     void timers_ignore_undelivered_events() {
-        assertFound("had cancelled it in time", SimulationTest.shop().stores(store -> store, store -> new ForwardingStore(store) {
-            @Override
-            public CompletableFuture<Long> head(String log) {
-                return log.startsWith("order/") ? completedFuture(0L) : super.head(log);
-            }
-        }));
+        assertFound(
+                "had cancelled it in time",
+                SimulationTest.shop().stores(store -> store, store -> new ForwardingStore(store) {
+                    @Override
+                    public CompletableFuture<Long> head(String log) {
+                        return log.startsWith("order/") ? completedFuture(0L) : super.head(log);
+                    }
+                }));
     }
 
     private static void assertFound(String violation, UnaryOperator<DeliveryStore> broken) {

@@ -65,7 +65,8 @@ class ForwardingStore implements DeliveryStore {
     }
 
     @Override
-    public CompletableFuture<Boolean> changeTimers(String owner, long expectedHead, EventRecord event, List<Schedule.Change> changes) {
+    public CompletableFuture<Boolean> changeTimers(
+            String owner, long expectedHead, EventRecord event, List<Schedule.Change> changes) {
         return store.changeTimers(owner, expectedHead, event, changes);
     }
 

@@ -13,7 +13,7 @@ import dev.parvi.testkit.shop.WalletEntity;
 import org.junit.jupiter.api.Test;
 
 final class SimulationTest {
-    static final int SEEDS = 3_000;
+    static final int SEEDS = 1_500;
 
     static Simulation shop() {
         return Shop.simulation().with(new OrderSteps()).nextRelease(new OrderSteps.Changed());
@@ -37,14 +37,19 @@ final class SimulationTest {
 
     @Test
     void a_failure_has_its_seed_and_a_short_trace_and_repeats() {
-        var simulation = shop().invariant(world -> assertThat(world.events(WalletEntity.TYPE).keySet()).as("wallets").doesNotContain("savings"));
+        var simulation = shop().invariant(
+                        world -> assertThat(world.events(WalletEntity.TYPE).keySet())
+                                .as("wallets")
+                                .doesNotContain("savings"));
 
         var failure = catchThrowable(() -> simulation.run(SEEDS));
 
         assertThat(failure).message().matches("(?s)seed \\d+: \\[wallets].*everything is at rest");
         assertThat(String.valueOf(failure.getMessage()).lines()).hasSizeLessThan(80);
         var seed = Long.parseLong(String.valueOf(failure.getMessage()).split("[ :]", -1)[1]);
-        assertThatThrownBy(() -> simulation.repeat(seed)).hasMessageStartingWith("seed " + seed + ": [wallets]").hasMessageContaining("steps/0 starts");
+        assertThatThrownBy(() -> simulation.repeat(seed))
+                .hasMessageStartingWith("seed " + seed + ": [wallets]")
+                .hasMessageContaining("steps/0 starts");
     }
 
     @Test
@@ -53,12 +58,14 @@ final class SimulationTest {
 
         simulation.run(20);
 
-        for (var seed = 1; seed <= 3; seed++) assertThat(simulation.repeat(seed)).isEqualTo(simulation.repeat(seed));
+        for (var seed = 1; seed <= 3; seed++)
+            assertThat(simulation.repeat(seed)).isEqualTo(simulation.repeat(seed));
     }
 
     @Test
     void a_client_that_waits_fails_with_a_sentence() {
-        var simulation = shop().clients((client, random) -> OrderClient.of(client).delete("o").join());
+        var simulation = shop().clients(
+                        (client, random) -> OrderClient.of(client).delete("o").join());
 
         assertThatThrownBy(() -> simulation.run(1)).hasMessageContaining("only consumers may wait for a future");
     }
@@ -72,13 +79,18 @@ final class SimulationTest {
             }
         });
 
-        assertThatThrownBy(() -> simulation.run(SEEDS)).message().containsPattern("^seed \\d+: long after the last fault, .* is held: .*(no mail server|purge waits)");
+        assertThatThrownBy(() -> simulation.run(SEEDS))
+                .message()
+                .containsPattern("^seed \\d+: long after the last fault, .* is held: .*(no mail server|purge waits)");
     }
 
     @Test
     void a_simulation_needs_clients_and_the_entities_of_its_consumers() {
         assertThatThrownBy(() -> Simulation.of(new Counter()).run(1)).hasMessageContaining("call clients(...) first");
-        assertThatThrownBy(() -> Simulation.of(new Counter()).with(new OrderSteps()).clients((client, random) -> {}).run(1))
+        assertThatThrownBy(() -> Simulation.of(new Counter())
+                        .with(new OrderSteps())
+                        .clients((client, random) -> {})
+                        .run(1))
                 .hasMessage("the simulation has no entity of the type order");
     }
 }

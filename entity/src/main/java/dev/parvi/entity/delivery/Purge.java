@@ -57,7 +57,8 @@ final class Purge {
                                     .thenCompose(done -> eraseOutcomes(read));
                         })
                         .thenCompose(done -> store.erase(entity, tombstone - 1))
-                        .thenCompose(done -> inTurn(receivers, consumer -> StepLog.erase(store, consumer, entity, tombstone))));
+                        .thenCompose(done ->
+                                inTurn(receivers, consumer -> StepLog.erase(store, consumer, entity, tombstone))));
     }
 
     private CompletableFuture<List<String>> consumersOf(String entityType) {

@@ -68,29 +68,36 @@ public final class StepLog {
     private CompletableFuture<Runnable> read() {
         return host.store()
                 .head(log)
-                .thenCompose(stored -> (stored == 0 ? CompletableFuture.completedFuture(List.<Logs.Entry>of()) : find(stored))
+                .thenCompose(stored -> (stored == 0
+                                ? CompletableFuture.completedFuture(List.<Logs.Entry>of())
+                                : find(stored))
                         .thenApply(found -> () -> onRead(stored, found)));
     }
 
     /** A replaced worker may still deliver an event that was purged with its steps. Those of the tombstone remain. */
     private CompletableFuture<List<Logs.Entry>> find(long stored) {
-        return host.store().find(log, revision, stored).thenCompose(found -> isTombstone || isForced.getAsBoolean()
-                ? CompletableFuture.completedFuture(found)
-                : host.store().read(log, 1, 1, 1).thenApply(first -> {
-                    if (first.isEmpty()) throw new Withheld("the record of earlier deliveries was purged with the deleted entity");
-                    return found;
-                }));
+        return host.store()
+                .find(log, revision, stored)
+                .thenCompose(found -> isTombstone || isForced.getAsBoolean()
+                        ? CompletableFuture.completedFuture(found)
+                        : host.store().read(log, 1, 1, 1).thenApply(first -> {
+                            if (first.isEmpty())
+                                throw new Withheld(
+                                        "the record of earlier deliveries was purged with the deleted entity");
+                            return found;
+                        }));
     }
 
     /** Removes the steps of the events before a tombstone, which can still be delivered again. */
     static CompletableFuture<Void> erase(Logs logs, String consumer, String entity, long tombstone) {
         var log = name(consumer, entity);
-        return logs.head(log).thenCompose(head -> head == 0
-                ? CompletableFuture.completedFuture(null)
-                : logs.find(log, Long.toString(tombstone), head).thenCompose(kept -> {
-                    var last = kept.isEmpty() ? head : kept.get(0).revision() - 1;
-                    return last == 0 ? CompletableFuture.completedFuture(null) : logs.erase(log, last);
-                }));
+        return logs.head(log)
+                .thenCompose(head -> head == 0
+                        ? CompletableFuture.completedFuture(null)
+                        : logs.find(log, Long.toString(tombstone), head).thenCompose(kept -> {
+                            var last = kept.isEmpty() ? head : kept.get(0).revision() - 1;
+                            return last == 0 ? CompletableFuture.completedFuture(null) : logs.erase(log, last);
+                        }));
     }
 
     private void onRead(long stored, List<Logs.Entry> found) {

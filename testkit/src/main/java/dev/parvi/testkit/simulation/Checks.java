@@ -5,7 +5,6 @@ import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.Origin;
-import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.delivery.DeliveryContext;
 import dev.parvi.entity.delivery.Positions;
@@ -71,17 +70,21 @@ final class Checks {
         if (outcome.getRequestDigest().isEmpty()) return;
         for (var earlier : disk.history(entity))
             if (earlier != entry && isSameCommand(earlier.event().getOutcome(), outcome, isEntity))
-                loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity + (isEntity ? " twice" : ", and has another outcome too"));
+                loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity
+                        + (isEntity ? " twice" : ", and has another outcome too"));
         if (!isEntity) return;
         for (var earlier : disk.history(OutcomeLog.PREFIX + entity))
             if (isSameCommand(earlier.event().getOutcome(), outcome, false))
-                loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity + ", and has another outcome too");
+                loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity
+                        + ", and has another outcome too");
     }
 
     /** Several events may share an accepted command by choosing its key, but each has its own rejection. */
     private static boolean isSameCommand(OutcomeRecord one, OutcomeRecord other, boolean areAccepted) {
         return one.getIdempotencyKey().equals(other.getIdempotencyKey())
-                && (areAccepted ? new Origin(other.getOrigin()).finds(one) : one.getOrigin().equals(other.getOrigin()));
+                && (areAccepted
+                        ? new Origin(other.getOrigin()).finds(one)
+                        : one.getOrigin().equals(other.getOrigin()));
     }
 
     /** Acknowledged events are stored, and all attempts of a consumer's command get the same outcome. */
@@ -90,7 +93,8 @@ final class Checks {
             loop.fail(Lines.of(command) + " was acknowledged, but is not stored");
         if (!command.origin().hasFinalOutcomes() || command.method().isQuery()) return;
         var isFinal = RetryPolicy.of(command, outcome) == RetryPolicy.Verdict.FINAL;
-        if (isFinal || outcome instanceof Rejection rejection && rejection.code() == Rejection.Code.KEY_REUSED) timers.onAnswered(command);
+        if (isFinal || outcome instanceof Rejection rejection && rejection.code() == Rejection.Code.KEY_REUSED)
+            timers.onAnswered(command);
         var first = isFinal ? outcomes.putIfAbsent(Key.of(command), outcome) : null;
         if (first != null && !isSame(first, outcome, isDeleted(command.entity())))
             loop.fail(Lines.of(command) + " has two outcomes: " + Lines.of(first) + ", and then " + Lines.of(outcome));
@@ -99,7 +103,12 @@ final class Checks {
     private boolean isStored(EntityCommand command, long revision, int events) {
         var history = disk.history(command.entity());
         return revision <= history.size()
-                && (events == 0 || history.get((int) revision - 1).event().getOutcome().getIdempotencyKey().equals(command.idempotencyKey()));
+                && (events == 0
+                        || history.get((int) revision - 1)
+                                .event()
+                                .getOutcome()
+                                .getIdempotencyKey()
+                                .equals(command.idempotencyKey()));
     }
 
     /** A purge removes replies and reasons. */
@@ -142,7 +151,8 @@ final class Checks {
 
     boolean isDeleted(String entity) {
         var history = disk.history(entity);
-        return !history.isEmpty() && CommandPipeline.isTombstone(history.get(history.size() - 1).event());
+        return !history.isEmpty()
+                && CommandPipeline.isTombstone(history.get(history.size() - 1).event());
     }
 
     /** Returns an event that is not handled or a purge that has not ended, or null. */
@@ -153,14 +163,17 @@ final class Checks {
                 var event = unhandled(consumer, entity, disk.head(entity));
                 if (event != null) return event + " is not handled";
             }
-            if (isDeleted(entity) && disk.erased(entity) < disk.head(entity) - 1) return entity + " is deleted, but not purged";
+            if (isDeleted(entity) && disk.erased(entity) < disk.head(entity) - 1)
+                return entity + " is deleted, but not purged";
         }
         return null;
     }
 
     Histories histories() {
         var events = new TreeMap<String, List<EventRecord>>();
-        for (var entity : disk.entities()) events.put(entity, disk.history(entity).stream().map(Logs.Entry::event).toList());
+        for (var entity : disk.entities())
+            events.put(
+                    entity, disk.history(entity).stream().map(Logs.Entry::event).toList());
         return new Histories(events, resolved);
     }
 }

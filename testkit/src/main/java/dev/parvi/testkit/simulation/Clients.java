@@ -39,7 +39,8 @@ final class Clients implements EntityClient {
         var deadline = Instant.ofEpochMilli(machine.millis()).plus(RetryPolicy.ATTEMPT_MAX);
         var unused = run.cluster().send(machine, command.withDeadline(deadline)).thenAccept(outcome -> {
             if (outcome instanceof NotServing || outcome instanceof OutcomeUnknown) {
-                machine.after(RetryPolicy.pause(attempts).toMillis(), () -> send(command.again(), attempts + 1, answer));
+                machine.after(
+                        RetryPolicy.pause(attempts).toMillis(), () -> send(command.again(), attempts + 1, answer));
             } else {
                 open--;
                 answer.complete(outcome);

@@ -69,13 +69,15 @@ final class Cluster {
 
     private void crash(Node node) {
         node.crash();
-        if (threads().mayBlock()) workers.stream().filter(worker -> worker.node() == node).forEach(WorkerCopy::releaseThreads);
+        if (threads().mayBlock())
+            workers.stream().filter(worker -> worker.node() == node).forEach(WorkerCopy::releaseThreads);
     }
 
     /** Assigns everything of a node anew. The node keeps its entities, and stops its workers only after the delay. */
     void takeOver(Node node, long delay) {
         owners.values().removeIf(owner -> owner == node);
-        for (var worker : assigned.values()) if (worker.node() == node) node.after(network.awaited(delay), worker::stop);
+        for (var worker : assigned.values())
+            if (worker.node() == node) node.after(network.awaited(delay), worker::stop);
         assigned.values().removeIf(worker -> worker.node() == node);
         assign();
     }
@@ -89,7 +91,8 @@ final class Cluster {
         }
         var node = loop.oneOf(nodes);
         for (var entity : application().entities().values())
-            if (entity.type().deletion().isPresent()) assign(Purger.nameOf(entity.type()), new Purger<>(entity.type(), node.store()), node);
+            if (entity.type().deletion().isPresent())
+                assign(Purger.nameOf(entity.type()), new Purger<>(entity.type(), node.store()), node);
     }
 
     private void assign(String name, EventConsumer<?> consumer, Node node) {
@@ -108,7 +111,8 @@ final class Cluster {
         Consumer<CommandOutcome> back = outcome -> {
             if (!network.loses()) sender.after(network.delay(), () -> answer.complete(outcome));
         };
-        sender.after(RetryPolicy.ATTEMPT_MAX.toMillis(), () -> answer.complete(new OutcomeUnknown("no answer in time")));
+        sender.after(
+                RetryPolicy.ATTEMPT_MAX.toMillis(), () -> answer.complete(new OutcomeUnknown("no answer in time")));
         if (!network.loses()) route(command, back, network.delay());
         // A first attempt with a generated key says so, and only the network could repeat that.
         if (network.repeats()) route(command.again(), back, network.longDelay());
@@ -117,7 +121,9 @@ final class Cluster {
 
     private void route(EntityCommand command, Consumer<CommandOutcome> back, long delay) {
         if (nodes.isEmpty()) return;
-        var node = network.misroutes() ? loop.oneOf(nodes) : owners.computeIfAbsent(command.entity(), first -> loop.oneOf(nodes));
+        var node = network.misroutes()
+                ? loop.oneOf(nodes)
+                : owners.computeIfAbsent(command.entity(), first -> loop.oneOf(nodes));
         node.after(delay, () -> node.receive(new EntityCopy.Pending(command, back)));
     }
 
@@ -127,7 +133,9 @@ final class Cluster {
         if (!Disk.isEntity(entity)) return;
         alertAfter(feed.add(entity, revision), entity);
         if (network.repeats())
-            loop.after(network.longDelay(), () -> alertAfter(feed.add(entity, 1 + loop.below((int) disk.head(entity))), entity));
+            loop.after(
+                    network.longDelay(),
+                    () -> alertAfter(feed.add(entity, 1 + loop.below((int) disk.head(entity))), entity));
     }
 
     void onTimer(Node node, Schedule.Timer timer) {
@@ -152,7 +160,10 @@ final class Cluster {
 
     /** Returns the names of all consumers that should run, also of the built-in ones. */
     List<String> running() {
-        return assigned.values().stream().map(worker -> worker.consumer().name()).distinct().toList();
+        return assigned.values().stream()
+                .map(worker -> worker.consumer().name())
+                .distinct()
+                .toList();
     }
 
     /** Entities belong to few workers, because idle ones only cost time. */
@@ -161,7 +172,10 @@ final class Cluster {
     }
 
     static List<String> namesOf(String entityType, Collection<EventConsumer<?>> consumers) {
-        return consumers.stream().filter(consumer -> consumer.type().name().equals(entityType)).map(EventConsumer::name).toList();
+        return consumers.stream()
+                .filter(consumer -> consumer.type().name().equals(entityType))
+                .map(EventConsumer::name)
+                .toList();
     }
 
     /** Returns the consumers that the store knows: those of all releases that run. */

@@ -102,7 +102,8 @@ final class Disk {
     ConsumerPosition position(String consumer, int worker) {
         var none = ConsumerPosition.getDefaultInstance();
         var entries = history(ownerOf(consumer, worker));
-        for (var n = entries.size() - 1; n >= 0; n--) if (entries.get(n).has(none)) return entries.get(n).payload(none);
+        for (var n = entries.size() - 1; n >= 0; n--)
+            if (entries.get(n).has(none)) return entries.get(n).payload(none);
         return none;
     }
 

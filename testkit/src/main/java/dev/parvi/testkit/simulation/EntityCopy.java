@@ -47,7 +47,8 @@ final class EntityCopy implements Owner<EntityCopy.Pending>, CommandPipeline.Arc
         this.node = node;
         this.cluster = cluster;
         this.entity = first.entity();
-        this.pipeline = CommandPipeline.of(cluster.application().entity(first.type().name()), first.id(), cluster.limits());
+        this.pipeline =
+                CommandPipeline.of(cluster.application().entity(first.type().name()), first.id(), cluster.limits());
         this.sequencer = new Sequencer<>(this, pipeline);
         when(logs().recover(entity), (head, failure) -> {
             if (head == null) fail(Objects.requireNonNull(failure));
@@ -57,7 +58,8 @@ final class EntityCopy implements Owner<EntityCopy.Pending>, CommandPipeline.Arc
     }
 
     private void onRead(@Nullable List<Logs.Entry> history, @Nullable Throwable failure) {
-        if (history == null || history.isEmpty()) fail(failure != null ? failure : new NotServing("the events were purged meanwhile"));
+        if (history == null || history.isEmpty())
+            fail(failure != null ? failure : new NotServing("the events were purged meanwhile"));
         else onRecovered(history);
     }
 
@@ -149,7 +151,10 @@ final class EntityCopy implements Owner<EntityCopy.Pending>, CommandPipeline.Arc
     @Override
     public CompletableFuture<Optional<OutcomeRecord>> find(String persistenceId, String idempotencyKey, Origin origin) {
         return logs().find(persistenceId, idempotencyKey, Long.MAX_VALUE)
-                .thenApply(found -> found.stream().map(entry -> entry.event().getOutcome()).filter(origin::finds).findFirst());
+                .thenApply(found -> found.stream()
+                        .map(entry -> entry.event().getOutcome())
+                        .filter(origin::finds)
+                        .findFirst());
     }
 
     @Override

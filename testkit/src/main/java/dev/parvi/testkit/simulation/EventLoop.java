@@ -48,13 +48,16 @@ final class EventLoop {
                 countStep();
             }
         } catch (RuntimeException | AssertionError thrown) {
-            if (violation == null) violation = new AssertionError(thrown instanceof AssertionError ? thrown.getMessage() : thrown.toString(), thrown);
+            if (violation == null)
+                violation = new AssertionError(
+                        thrown instanceof AssertionError ? thrown.getMessage() : thrown.toString(), thrown);
         }
         return violation;
     }
 
     void countStep() {
-        if (++steps > STEPS_MAX) throw new AssertionError("the run does not come to rest within " + STEPS_MAX + " steps");
+        if (++steps > STEPS_MAX)
+            throw new AssertionError("the run does not come to rest within " + STEPS_MAX + " steps");
     }
 
     void end() {

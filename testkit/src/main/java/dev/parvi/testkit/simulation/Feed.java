@@ -30,14 +30,16 @@ final class Feed {
         this.delayMax = loop.oneOf(1, 1, 300, DELAY_MAX);
         var entities = new ArrayList<>(disk.entities());
         while (!entities.isEmpty())
-            for (var entry : disk.history(entities.remove(loop.below(entities.size())))) items.add(new Item(entry, 0, 0));
+            for (var entry : disk.history(entities.remove(loop.below(entities.size()))))
+                items.add(new Item(entry, 0, 0));
     }
 
     /** Adds the events of an entity from this revision on. Returns the time until they appear. */
     long add(String entity, long revision) {
         if (network.isFaulty()) nextAt = Math.max(nextAt, loop.now() + loop.below(delayMax));
         var history = disk.history(entity);
-        for (var entry : history.subList((int) revision - 1, history.size())) items.add(new Item(entry, loop.now(), nextAt));
+        for (var entry : history.subList((int) revision - 1, history.size()))
+            items.add(new Item(entry, loop.now(), nextAt));
         return network.awaited(nextAt - loop.now());
     }
 
@@ -50,7 +52,8 @@ final class Feed {
     }
 
     DeliveryStore.Page read(Predicate<String> isWanted, String cursor, int max) {
-        if (!cursor.isEmpty() && !cursor.startsWith(prefix)) throw new DeliveryStore.CursorLost("the cursor is from another store");
+        if (!cursor.isEmpty() && !cursor.startsWith(prefix))
+            throw new DeliveryStore.CursorLost("the cursor is from another store");
         var next = cursor.isEmpty() ? 0 : Integer.parseInt(cursor, prefix.length(), cursor.length(), 10);
         var size = network.repeats() ? 1 + loop.below(2) : max;
         var events = new ArrayList<Entry>();

@@ -20,7 +20,8 @@ final class Lines {
     private Lines() {}
 
     static String of(EntityCommand command) {
-        return command.method().name() + " " + of(command.request()) + " for " + command.entity() + " [" + command.idempotencyKey() + "]";
+        return command.method().name() + " " + of(command.request()) + " for " + command.entity() + " ["
+                + command.idempotencyKey() + "]";
     }
 
     static String of(CommandOutcome outcome) {
@@ -33,7 +34,9 @@ final class Lines {
 
     static String of(Schedule.Change change) {
         var timer = "the timer \"" + change.name() + "\" of " + change.entity() + " by revision " + change.revision();
-        return change.isCancellation() ? "cancels " + timer : "sets " + timer + " to " + (change.timeMillis() - EventLoop.START_MILLIS) / 1000.0;
+        return change.isCancellation()
+                ? "cancels " + timer
+                : "sets " + timer + " to " + (change.timeMillis() - EventLoop.START_MILLIS) / 1000.0;
     }
 
     static String of(Logs.Entry entry, Application application) {
@@ -43,16 +46,25 @@ final class Lines {
     private static String content(Logs.Entry entry, Application application) {
         var event = entry.event();
         if (Disk.isEntity(entry.log()) && !CommandPipeline.isTombstone(event))
-            return of(entry.payload(application.entity(Disk.typeOf(entry.log())).type().event()));
+            return of(entry.payload(
+                    application.entity(Disk.typeOf(entry.log())).type().event()));
         if (entry.has(OutcomeEntry.getDefaultInstance())) {
             var decided = entry.payload(OutcomeEntry.getDefaultInstance());
-            var keys = decided.getEventsList().stream().map(each -> each.getOutcome().getIdempotencyKey()).toList();
-            return (event.hasOutcome() ? "the outcome of [" + event.getOutcome().getIdempotencyKey() + "]" : "the intent " + keys) + " at " + decided.getRevision();
+            var keys = decided.getEventsList().stream()
+                    .map(each -> each.getOutcome().getIdempotencyKey())
+                    .toList();
+            return (event.hasOutcome()
+                            ? "the outcome of [" + event.getOutcome().getIdempotencyKey() + "]"
+                            : "the intent " + keys)
+                    + " at " + decided.getRevision();
         }
-        if (!entry.has(ConsumerPosition.getDefaultInstance())) return event.getType().substring(event.getType().lastIndexOf('.') + 1);
+        if (!entry.has(ConsumerPosition.getDefaultInstance()))
+            return event.getType().substring(event.getType().lastIndexOf('.') + 1);
         var position = entry.payload(ConsumerPosition.getDefaultInstance());
         return (position.getStopped().isEmpty() ? "cursor \"" : "stopped at \"") + position.getCursor() + "\""
-                + position.getHeldList().stream().map(held -> ", holds " + held.getEntity() + " at " + held.getRevision()).collect(Collectors.joining());
+                + position.getHeldList().stream()
+                        .map(held -> ", holds " + held.getEntity() + " at " + held.getRevision())
+                        .collect(Collectors.joining());
     }
 
     private static String of(Message message) {

@@ -41,7 +41,8 @@ final class Node {
 
     void receive(EntityCopy.Pending pending) {
         var command = pending.command();
-        entities.computeIfAbsent(command.entity(), first -> new EntityCopy(this, cluster, command)).receive(pending);
+        entities.computeIfAbsent(command.entity(), first -> new EntityCopy(this, cluster, command))
+                .receive(pending);
     }
 
     void onStopped(EntityCopy copy) {

@@ -40,25 +40,32 @@ final class Operator {
     /** Marks the types of the entities on the disk as imported, as an import does before nodes start. */
     void afterImport(Runnable then) {
         var types = disk.entities().stream().map(Disk::typeOf).distinct().toList();
-        for (var consumer : cluster.consumers()) if (types.contains(consumer.type().name())) barred.put(consumer.name(), entity -> true);
+        for (var consumer : cluster.consumers())
+            if (types.contains(consumer.type().name())) barred.put(consumer.name(), entity -> true);
         var marks = types.stream().map(type -> insist(() -> Positions.beforeImport(console.store(), type)));
-        var unused = CompletableFuture.allOf(marks.toArray(CompletableFuture<?>[]::new)).thenRun(() -> loop.after(0, then));
+        var unused = CompletableFuture.allOf(marks.toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> loop.after(0, then));
     }
 
     /** A position in a restored database is still good for its held events, and if it is at the beginning. */
     void afterRestore() {
         for (var consumer : cluster.consumers()) {
-            var stored = IntStream.range(0, run.workers()).mapToObj(worker -> disk.position(consumer.name(), worker)).toList();
+            var stored = IntStream.range(0, run.workers())
+                    .mapToObj(worker -> disk.position(consumer.name(), worker))
+                    .toList();
             barred.put(consumer.name(), entity -> {
                 var position = stored.get(cluster.workerOf(entity));
-                return !position.getCursor().isEmpty() && position.getHeldList().stream().noneMatch(held -> held.getEntity().equals(entity));
+                return !position.getCursor().isEmpty()
+                        && position.getHeldList().stream()
+                                .noneMatch(held -> held.getEntity().equals(entity));
             });
         }
     }
 
     void onDelivery(Delivered event) {
         var isBarred = barred.get(event.consumer());
-        if (isBarred != null && isBarred.test(event.entity())) loop.fail(event + " was delivered after a restore, although no operator has reset the consumer");
+        if (isBarred != null && isBarred.test(event.entity()))
+            loop.fail(event + " was delivered after a restore, although no operator has reset the consumer");
     }
 
     void reset(String consumer) {
@@ -76,7 +83,8 @@ final class Operator {
             for (var worker = 0; worker < run.workers(); worker++) {
                 var position = disk.position(consumer, worker);
                 if (!position.getStopped().isEmpty()) {
-                    if (!run.isRestored()) loop.fail(consumer + " is stopped without a restore: " + position.getStopped());
+                    if (!run.isRestored())
+                        loop.fail(consumer + " is stopped without a restore: " + position.getStopped());
                     reset(consumer);
                     return consumer + " is stopped";
                 }
@@ -85,8 +93,10 @@ final class Operator {
                     if (held.getFailure().startsWith("the delivery differs")) resolve(event, held.getFailure());
                     unfinished = event + " is held: " + held.getFailure();
                 }
-                if (unfinished == null && !disk.timers(Disk.ownerOf(consumer, worker)).due(run.horizonMillis(), 1).isEmpty())
-                    unfinished = consumer + " has a timer that is due";
+                if (unfinished == null
+                        && !disk.timers(Disk.ownerOf(consumer, worker))
+                                .due(run.horizonMillis(), 1)
+                                .isEmpty()) unfinished = consumer + " has a timer that is due";
             }
         return unfinished;
     }
@@ -106,7 +116,8 @@ final class Operator {
             requests--;
             cluster.alertAll();
             if (failure == null) return CompletableFuture.completedFuture(true);
-            if (!failure.toString().contains(Network.Fault.PREFIX)) loop.fail("a request of the operator has failed: " + failure);
+            if (!failure.toString().contains(Network.Fault.PREFIX))
+                loop.fail("a request of the operator has failed: " + failure);
             return insist(request);
         });
     }

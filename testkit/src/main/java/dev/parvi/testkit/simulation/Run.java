@@ -1,6 +1,7 @@
 package dev.parvi.testkit.simulation;
 
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,19 +57,29 @@ final class Run {
     /** Returns the first violation, or null. */
     @Nullable
     AssertionError execute() {
+        return execute(this::plan);
+    }
+
+    /** @param plan adds the actions and faults to the loop, after the set-up */
+    @Nullable
+    AssertionError execute(Runnable plan) {
         cluster.start(size);
         loop.after(100, () -> {
             application.setUp().accept(clients);
-            awaitSetUp();
+            awaitSetUp(plan);
         });
         var violation = loop.run();
         cluster.stop();
         return violation;
     }
 
-    private void awaitSetUp() {
-        if (clients.areWaiting()) loop.after(50, this::awaitSetUp);
-        else plan();
+    private void awaitSetUp(Runnable plan) {
+        if (clients.areWaiting()) {
+            loop.after(50, () -> awaitSetUp(plan));
+            return;
+        }
+        plan.run();
+        loop.after(loop.below(8_000), () -> inspect(false));
     }
 
     /** Most faults follow an action of a client closely, because only then is something under way. */
@@ -89,7 +100,6 @@ final class Run {
         if (!application.nextRelease().isEmpty() && loop.chance(30)) loop.after(moment.get(), this::update);
         calmAt = loop.now() + network.awaited(length + 15_000);
         loop.after(calmAt - loop.now(), this::calm);
-        loop.after(loop.below(8_000), () -> inspect(false));
     }
 
     /** Some faults hit the node that has just stored something. */
@@ -128,7 +138,8 @@ final class Run {
     }
 
     private void reset() {
-        if (!declared.isEmpty() && !cluster.nodes().isEmpty()) cluster.operator().reset(loop.oneOf(declared).name());
+        if (!declared.isEmpty() && !cluster.nodes().isEmpty())
+            cluster.operator().reset(loop.oneOf(declared).name());
     }
 
     private void backUp() {
@@ -140,7 +151,8 @@ final class Run {
 
     private void restore(Disk backup, Checks checks) {
         var isImport = loop.chance(50);
-        loop.trace(() -> "all nodes crash, and the operator " + (isImport ? "imports the backup" : "restores the database on another server"));
+        loop.trace(() -> "all nodes crash, and the operator "
+                + (isImport ? "imports the backup" : "restores the database on another server"));
         cluster.stop();
         if (isImport) backup.keepExported();
         cluster = new Cluster(this, backup, checks, ++restores);
@@ -159,13 +171,16 @@ final class Run {
         isUpdated = true;
         release = application.nextRelease();
         var names = release.stream().map(EventConsumer::name).toList();
-        declared = Stream.concat(release.stream(), declared.stream().filter(old -> !names.contains(old.name()))).toList();
+        declared = Stream.concat(release.stream(), declared.stream().filter(old -> !names.contains(old.name())))
+                .toList();
         var delay = 0L;
         for (var n = 0; n < size; n++, delay += loop.below(2_000))
-            loop.after(network.awaited(delay), () -> cluster.nodes().stream()
-                    .filter(node -> node.consumers() != release)
-                    .findFirst()
-                    .ifPresent(node -> cluster.restart(node, loop.chance(50))));
+            loop.after(
+                    network.awaited(delay),
+                    () -> cluster.nodes().stream()
+                            .filter(node -> node.consumers() != release)
+                            .findFirst()
+                            .ifPresent(node -> cluster.restart(node, loop.chance(50))));
         loop.after(network.awaited(delay + 3_000), () -> declared = release);
     }
 
@@ -184,8 +199,10 @@ final class Run {
         var isAtRest = unfinished == null;
         var calm = loop.now() - calmAt;
         if (isAtRest && wasAtRest) end();
-        else if (!isAtRest && calm > application.horizon().plus(REST_WITHIN).toMillis()) loop.fail("long after the last fault, " + unfinished);
-        else loop.after(isAtRest ? 15_000 : 2_000 + loop.below(10_000) + Math.max(0, calm / 4), () -> inspect(isAtRest));
+        else if (!isAtRest && calm > application.horizon().plus(REST_WITHIN).toMillis())
+            loop.fail("long after the last fault, " + unfinished);
+        else
+            loop.after(isAtRest ? 15_000 : 2_000 + loop.below(10_000) + Math.max(0, calm / 4), () -> inspect(isAtRest));
     }
 
     private void end() {
@@ -222,6 +239,10 @@ final class Run {
 
     List<EventConsumer<?>> declared() {
         return declared;
+    }
+
+    EntityClient clients() {
+        return clients;
     }
 
     Cluster cluster() {

@@ -7,11 +7,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs seeds on a thread of its own, and watches it, so that code which blocks cannot hang a test. */
 public final class Seeds {
+    private static final System.Logger LOG = System.getLogger(Seeds.class.getName());
     private static final int TRACE_LINES = 60;
     private static final Duration LOOKED_AT_EVERY = Duration.ofMillis(50);
     private static final Duration SEED_MAX = Duration.ofMinutes(1);
@@ -26,7 +26,7 @@ public final class Seeds {
     }
 
     /** Runs the seeds from the first to the last. Throws at the first violation, with the end of its trace. */
-    public void run(long first, long last, Consumer<String> progress) {
+    public void run(long first, long last) {
         var begun = System.nanoTime();
         current = first;
         watch(() -> {
@@ -34,10 +34,15 @@ public final class Seeds {
             for (var seed = current; seed <= last; seed++) {
                 var violation = execute(seed, null);
                 if (violation != null) throw explained(seed, violation);
-                if (System.nanoTime() - reportedAt < REPORTED_EVERY.toNanos() && (seed < last || reportedAt == begun)) continue;
+                if (System.nanoTime() - reportedAt < REPORTED_EVERY.toNanos() && (seed < last || reportedAt == begun))
+                    continue;
                 reportedAt = System.nanoTime();
-                var perSecond = (seed - first + 1) * 1_000 / Duration.ofNanos(reportedAt - begun).toMillis();
-                progress.accept("seeds " + first + " to " + seed + " have no violation (" + perSecond + " a second)");
+                var perSecond = (seed - first + 1)
+                        * 1_000
+                        / Duration.ofNanos(reportedAt - begun).toMillis();
+                LOG.log(
+                        System.Logger.Level.INFO,
+                        "seeds " + first + " to " + seed + " have no violation (" + perSecond + " a second)");
             }
         });
     }
@@ -61,13 +66,21 @@ public final class Seeds {
     private AssertionError explained(long seed, AssertionError violation) {
         var trace = new ArrayList<String>();
         if (execute(seed, trace) == null)
-            return failure(seed, violation, "The seed passed when it was run again. Does the code read a clock, draw a number or keep state?");
+            return failure(
+                    seed,
+                    violation,
+                    "The seed passed when it was run again. Does the code read a clock, draw a number or keep state?");
         var omitted = Math.max(0, trace.size() - TRACE_LINES);
-        return failure(seed, violation, "The end of its trace; repeat(" + seed + ") shows all " + trace.size() + " lines:\n" + String.join("\n", trace.subList(omitted, trace.size())));
+        return failure(
+                seed,
+                violation,
+                "The end of its trace; repeat(" + seed + ") shows all " + trace.size() + " lines:\n"
+                        + String.join("\n", trace.subList(omitted, trace.size())));
     }
 
     private static AssertionError failure(long seed, AssertionError violation, String details) {
-        return new AssertionError("seed " + seed + ": " + violation.getMessage() + "\n" + details, violation.getCause());
+        return new AssertionError(
+                "seed " + seed + ": " + violation.getMessage() + "\n" + details, violation.getCause());
     }
 
     /** If the thread waits for a future, a consumer may be the reason. The thread is abandoned, and the work starts again with threads for consumers. */
@@ -84,7 +97,8 @@ public final class Seeds {
             seed = current;
             if (System.nanoTime() - since > SEED_MAX.toNanos()) throw stuck(thread, "it has not ended within a minute");
             if (waits < 3) continue;
-            if (mayBlock) throw stuck(thread, "only consumers may wait for a future; let clients continue with thenCompose");
+            if (mayBlock)
+                throw stuck(thread, "only consumers may wait for a future; let clients continue with thenCompose");
             mayBlock = true;
             watch(work);
             return;
@@ -97,7 +111,9 @@ public final class Seeds {
         } catch (TimeoutException running) {
             return false;
         } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof AssertionError violation ? violation : new AssertionError(failed.getCause());
+            throw failed.getCause() instanceof AssertionError violation
+                    ? violation
+                    : new AssertionError(failed.getCause());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new AssertionError("the simulation was interrupted", interrupted);

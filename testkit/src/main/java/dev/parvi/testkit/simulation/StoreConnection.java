@@ -27,7 +27,9 @@ final class StoreConnection implements DeliveryStore {
         var result = new CompletableFuture<T>();
         if (node.hasCrashed()) return result;
         if (network.loses()) {
-            node.after(network.awaited(1 + loop.below(1_000)), () -> result.completeExceptionally(new Network.Fault("the store did not answer")));
+            node.after(
+                    network.awaited(1 + loop.below(1_000)),
+                    () -> result.completeExceptionally(new Network.Fault("the store did not answer")));
             if (loop.chance(75)) loop.after(network.longDelay(), () -> execute(operation, new CompletableFuture<>()));
         } else {
             loop.after(network.delay(), () -> execute(operation, result));
@@ -107,7 +109,12 @@ final class StoreConnection implements DeliveryStore {
 
     @Override
     public CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max) {
-        return request(() -> cluster.feed().read(entity -> workerOf(entity) == worker && Disk.typeOf(entity).equals(entityType), cursor, max));
+        return request(() -> cluster.feed()
+                .read(
+                        entity -> workerOf(entity) == worker
+                                && Disk.typeOf(entity).equals(entityType),
+                        cursor,
+                        max));
     }
 
     @Override
@@ -126,7 +133,8 @@ final class StoreConnection implements DeliveryStore {
     }
 
     @Override
-    public CompletableFuture<Boolean> changeTimers(String owner, long expectedHead, EventRecord event, List<Schedule.Change> changes) {
+    public CompletableFuture<Boolean> changeTimers(
+            String owner, long expectedHead, EventRecord event, List<Schedule.Change> changes) {
         return request(() -> {
             if (!store(owner, expectedHead, List.of(event))) return false;
             for (var change : changes) {

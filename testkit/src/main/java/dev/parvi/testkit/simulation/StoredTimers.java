@@ -21,7 +21,8 @@ final class StoredTimers {
 
     void change(Change change) {
         var isAll = change.name().equals(Change.ALL);
-        Predicate<Timer> isMeant = timer -> timer.entity().equals(change.entity()) && (isAll || timer.name().equals(change.name()));
+        Predicate<Timer> isMeant = timer ->
+                timer.entity().equals(change.entity()) && (isAll || timer.name().equals(change.name()));
         timers.removeIf(isMeant.and(timer -> timer.revision() <= change.revision()));
         if (!change.isCancellation() && timers.stream().noneMatch(isMeant)) timers.add(change.timer());
     }
@@ -48,6 +49,8 @@ final class StoredTimers {
     }
 
     private static boolean isSame(Timer one, Timer other) {
-        return one.entity().equals(other.entity()) && one.name().equals(other.name()) && one.revision() == other.revision();
+        return one.entity().equals(other.entity())
+                && one.name().equals(other.name())
+                && one.revision() == other.revision();
     }
 }

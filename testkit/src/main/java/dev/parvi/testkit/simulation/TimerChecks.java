@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Checks that no timer is early, none is sent although it was cancelled in time, and none is lost. */
 final class TimerChecks {
@@ -58,7 +59,10 @@ final class TimerChecks {
         if (mayDiffer && earlier != null && !earlier.equals(names)) exempt(event);
         if (earlier != null) return;
         for (var change : changes)
-            if (!change.isCancellation()) planned.put(Checks.Key.of(context.commandOf(change)), new Planned(event, change.name(), change.timeMillis()));
+            if (!change.isCancellation())
+                planned.put(
+                        Checks.Key.of(context.commandOf(change)),
+                        new Planned(event, change.name(), change.timeMillis()));
     }
 
     void exempt(Delivered event) {
@@ -67,7 +71,9 @@ final class TimerChecks {
 
     void onSent(EntityCommand command, Node sender) {
         var millis = command.notBefore().toEpochMilli();
-        if (sender.millis() < millis) loop.fail(sender + " sends the timer " + Lines.of(command) + " " + (millis - sender.millis()) + " ms early");
+        if (sender.millis() < millis)
+            loop.fail(
+                    sender + " sends the timer " + Lines.of(command) + " " + (millis - sender.millis()) + " ms early");
         sent.merge(Checks.Key.of(command), sender.earliestTimeOf(millis), Math::max);
     }
 
@@ -79,12 +85,15 @@ final class TimerChecks {
     void atEnd(List<EventConsumer<?>> consumers, long horizonMillis) {
         planned.forEach((key, timer) -> {
             var entity = timer.by.entity();
-            if (exempt.contains(entity) || !Cluster.namesOf(Disk.typeOf(entity), consumers).contains(timer.by.consumer())) return;
+            if (exempt.contains(entity)
+                    || !Cluster.namesOf(Disk.typeOf(entity), consumers).contains(timer.by.consumer())) return;
             var cancelledBy = cancellation(timer);
             if (sent.containsKey(key) && cancelledBy <= disk.headBefore(entity, sent.get(key)))
                 loop.fail(timer + " was sent, although revision " + cancelledBy + " had cancelled it in time");
-            if (cancelledBy == Long.MAX_VALUE && disk.erased(entity) == 0 && timer.timeMillis <= horizonMillis && !answered.contains(key))
-                loop.fail(timer + " never got an outcome");
+            if (cancelledBy == Long.MAX_VALUE
+                    && disk.erased(entity) == 0
+                    && timer.timeMillis <= horizonMillis
+                    && !answered.contains(key)) loop.fail(timer + " never got an outcome");
         });
     }
 

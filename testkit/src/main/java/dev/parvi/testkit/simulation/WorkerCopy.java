@@ -45,7 +45,8 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
         this.consumer = consumer;
         this.number = number;
         this.deliveriesMax = loop.oneOf(2, 16);
-        this.worker = new Worker(consumer instanceof Purger ? consumer : ObservedConsumer.of(consumer, node, cluster), number, this);
+        this.worker = new Worker(
+                consumer instanceof Purger ? consumer : ObservedConsumer.of(consumer, node, cluster), number, this);
         loop.trace(() -> this + " starts");
         alert();
     }
@@ -74,7 +75,9 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     /** Consumers that block call it on their threads, while the loop waits for them. */
     @Override
     public synchronized void wake() {
-        if (!cluster.threads().isOurs()) loop.fail(consumer.name() + " awaits the work of another thread, which a simulation cannot repeat; give it a fake");
+        if (!cluster.threads().isOurs())
+            loop.fail(consumer.name()
+                    + " awaits the work of another thread, which a simulation cannot repeat; give it a fake");
         else if (!isWoken) node.after(0, this::advance);
         isWoken = true;
     }
@@ -89,7 +92,9 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
             next = worker.advance(now);
         } while (next <= now.uptime() && !worker.hasEnded());
         if (next == Tick.NEVER) return;
-        var at = cluster.skipsPolls() ? Math.max(next, now.uptime() + Math.min((now.uptime() - activeAt) * IDLE_FACTOR, IDLE_MILLIS_MAX)) : next;
+        var at = cluster.skipsPolls()
+                ? Math.max(next, now.uptime() + Math.min((now.uptime() - activeAt) * IDLE_FACTOR, IDLE_MILLIS_MAX))
+                : next;
         if (at >= plannedAt) return;
         plannedAt = at;
         loop.after(at - now.uptime(), () -> {
@@ -161,7 +166,9 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     public void warn(String sentence) {
         activeAt = loop.now();
         loop.trace(() -> this + " " + sentence);
-        if (sentence.startsWith("failed") && !sentence.contains(Network.Fault.PREFIX) && !sentence.contains("another worker")) loop.fail(this + " " + sentence);
+        if (sentence.startsWith("failed")
+                && !sentence.contains(Network.Fault.PREFIX)
+                && !sentence.contains("another worker")) loop.fail(this + " " + sentence);
     }
 
     Node node() {

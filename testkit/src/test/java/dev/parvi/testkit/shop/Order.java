@@ -4,7 +4,7 @@ import dev.parvi.entity.CommandContext;
 import dev.parvi.entity.Effect;
 import dev.parvi.entity.Rejection;
 
-final class Order extends OrderEntity {
+public final class Order extends OrderEntity {
     @Override
     protected Effect<Receipt> place(OrderState state, Payment command, CommandContext context) {
         if (state.hasPayment()) return reject(Rejection.Code.ALREADY_EXISTS, "the order is placed");

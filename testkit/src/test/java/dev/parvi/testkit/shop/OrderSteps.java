@@ -15,7 +15,8 @@ public class OrderSteps extends OrderConsumer {
         var payment = event.getPayment();
         if (payment.getAmount() % 3 == 0) thank(payment, context);
         context.await(charge(payment, context)
-                .thenCompose(isPaid -> isPaid ? passOn(payment, context) : CompletableFuture.completedFuture(Shop.receipt(false)))
+                .thenCompose(isPaid ->
+                        isPaid ? passOn(payment, context) : CompletableFuture.completedFuture(Shop.receipt(false)))
                 .thenAccept(receipt -> {
                     if (receipt.getPaid()) context.cancel("voucher");
                     OrderClient.of(context).report(context.id(), receipt);
@@ -23,7 +24,8 @@ public class OrderSteps extends OrderConsumer {
     }
 
     void thank(Payment payment, EventContext context) {
-        WalletClient.of(context.at(context.time().plusSeconds(2))).credit(payment.getFrom(), Shop.money(context.id(), "thanks", 1));
+        WalletClient.of(context.at(context.time().plusSeconds(2)))
+                .credit(payment.getFrom(), Shop.money(context.id(), "thanks", 1));
     }
 
     CompletableFuture<Boolean> charge(Payment payment, EventContext context) {
@@ -35,13 +37,16 @@ public class OrderSteps extends OrderConsumer {
     CompletableFuture<Receipt> passOn(Payment payment, EventContext context) {
         var price = Shop.money(context.id(), Shop.PRICE, payment.getAmount());
         var wallets = WalletClient.of(context);
-        return wallets.credit(payment.getTo(), price).exceptionallyCompose(deleted -> wallets.credit("shop", price)).thenApply(any -> Shop.receipt(true));
+        return wallets.credit(payment.getTo(), price)
+                .exceptionallyCompose(deleted -> wallets.credit("shop", price))
+                .thenApply(any -> Shop.receipt(true));
     }
 
     @Override
     protected void promised(Promised event, EventContext context) {
         var later = context.at(context.time().plusSeconds(event.getVoucher().getSeconds()), "voucher");
-        WalletClient.of(later).credit(event.getVoucher().getWallet(), Shop.money(context.id(), "voucher " + context.revision(), 5));
+        WalletClient.of(later)
+                .credit(event.getVoucher().getWallet(), Shop.money(context.id(), "voucher " + context.revision(), 5));
     }
 
     @Override
@@ -53,13 +58,15 @@ public class OrderSteps extends OrderConsumer {
     public static final class Changed extends OrderSteps {
         @Override
         void thank(Payment payment, EventContext context) {
-            WalletClient.of(context.at(context.time().plusSeconds(1))).credit(payment.getFrom(), Shop.money(context.id(), "welcome", 1));
+            WalletClient.of(context.at(context.time().plusSeconds(1)))
+                    .credit(payment.getFrom(), Shop.money(context.id(), "welcome", 1));
             super.thank(payment, context);
         }
 
         @Override
         CompletableFuture<Receipt> passOn(Payment payment, EventContext context) {
-            if (payment.getAmount() > 8) return super.passOn(payment.toBuilder().setTo("savings").build(), context);
+            if (payment.getAmount() > 8)
+                return super.passOn(payment.toBuilder().setTo("savings").build(), context);
             WalletClient.of(context).credit(payment.getTo(), Shop.money(context.id(), "bonus", 1));
             return super.passOn(payment, context);
         }
@@ -78,7 +85,10 @@ public class OrderSteps extends OrderConsumer {
         @Override
         protected void placed(Placed event, EventContext context) {
             var isPaid = charge(event.getPayment(), context).join();
-            OrderClient.of(context).report(context.id(), isPaid ? passOn(event.getPayment(), context).join() : Shop.receipt(false));
+            OrderClient.of(context)
+                    .report(
+                            context.id(),
+                            isPaid ? passOn(event.getPayment(), context).join() : Shop.receipt(false));
         }
     }
 }

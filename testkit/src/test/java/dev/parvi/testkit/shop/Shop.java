@@ -25,8 +25,15 @@ public final class Shop {
         var orders = OrderClient.of(client);
         var order = "o" + random.nextInt(3);
         var wallet = random.nextBoolean() ? "a" : "b";
-        var voucher = Voucher.newBuilder().setWallet(wallet).setSeconds(random.nextInt(1, random.nextBoolean() ? 5 : 30)).build();
-        var payment = Payment.newBuilder().setFrom(wallet).setTo(random.nextBoolean() ? "a" : "b").setAmount(random.nextInt(4, 13)).build();
+        var voucher = Voucher.newBuilder()
+                .setWallet(wallet)
+                .setSeconds(random.nextInt(1, random.nextBoolean() ? 5 : 30))
+                .build();
+        var payment = Payment.newBuilder()
+                .setFrom(wallet)
+                .setTo(random.nextBoolean() ? "a" : "b")
+                .setAmount(random.nextInt(4, 13))
+                .build();
         switch (random.nextInt(12)) {
             case 0, 1, 2, 3 -> orders.place(order, payment);
             case 4 -> orders.place(order, payment).thenRun(() -> orders.delete(order));
@@ -43,12 +50,23 @@ public final class Shop {
     public static void promise(EntityClient client, RandomGenerator random) {
         var orders = OrderClient.of(client);
         var order = "o" + random.nextInt(2);
-        var voucher = Voucher.newBuilder().setWallet("a").setSeconds(random.nextInt(1, 8)).build();
+        var voucher = Voucher.newBuilder()
+                .setWallet("a")
+                .setSeconds(random.nextInt(1, 8))
+                .build();
         switch (random.nextInt(8)) {
             case 0, 1, 2 -> orders.promise(order, voucher);
             case 3, 4 -> orders.promise(order, voucher).thenRun(() -> orders.revoke(order, voucher));
-            case 5 -> orders.promise(order, voucher).thenRun(() -> orders.place(order, Payment.newBuilder().setFrom("a").setTo("b").setAmount(4).build()))
-                    .thenRun(() -> WalletClient.of(client).delete(random.nextBoolean() ? "a" : "b"));
+            case 5 ->
+                orders.promise(order, voucher)
+                        .thenRun(() -> orders.place(
+                                order,
+                                Payment.newBuilder()
+                                        .setFrom("a")
+                                        .setTo("b")
+                                        .setAmount(4)
+                                        .build()))
+                        .thenRun(() -> WalletClient.of(client).delete(random.nextBoolean() ? "a" : "b"));
             default -> orders.revoke(order, voucher);
         }
     }
@@ -60,24 +78,35 @@ public final class Shop {
         world.events(WalletEntity.TYPE).forEach((wallet, events) -> {
             var seen = new HashSet<WalletEvent>();
             for (var event : events) {
-                var money = event.hasCharged() ? event.getCharged().getMoney() : event.getCredited().getMoney();
-                if (!money.getOrder().isEmpty() && !seen.add(event)) throw new AssertionError(wallet + " has the " + money.getReason() + " of " + money.getOrder() + " twice");
-                if (money.getReason().equals(PRICE)) (event.hasCharged() ? charged : credited).merge(money.getOrder(), money.getAmount(), Long::sum);
+                var money = event.hasCharged()
+                        ? event.getCharged().getMoney()
+                        : event.getCredited().getMoney();
+                if (!money.getOrder().isEmpty() && !seen.add(event))
+                    throw new AssertionError(
+                            wallet + " has the " + money.getReason() + " of " + money.getOrder() + " twice");
+                if (money.getReason().equals(PRICE))
+                    (event.hasCharged() ? charged : credited).merge(money.getOrder(), money.getAmount(), Long::sum);
             }
         });
         var states = world.states(OrderEntity.TYPE);
         for (var order : world.events(OrderEntity.TYPE).keySet()) {
             if (world.isResolved(OrderEntity.TYPE, order)) continue;
             if (!Objects.equals(charged.get(order), credited.get(order)))
-                throw new AssertionError("money is not conserved: " + order + " took " + charged.get(order) + " and paid " + credited.get(order));
+                throw new AssertionError("money is not conserved: " + order + " took " + charged.get(order)
+                        + " and paid " + credited.get(order));
             var state = states.getOrDefault(order, OrderState.getDefaultInstance());
-            if (state.hasPayment() && (!state.hasReceipt() || state.getReceipt().getPaid() != charged.containsKey(order)))
+            if (state.hasPayment()
+                    && (!state.hasReceipt() || state.getReceipt().getPaid() != charged.containsKey(order)))
                 throw new AssertionError(order + " does not know whether it is paid");
         }
     }
 
-    static Money money(String order, String reason, long amount) {
-        return Money.newBuilder().setOrder(order).setReason(reason).setAmount(amount).build();
+    public static Money money(String order, String reason, long amount) {
+        return Money.newBuilder()
+                .setOrder(order)
+                .setReason(reason)
+                .setAmount(amount)
+                .build();
     }
 
     static Receipt receipt(boolean isPaid) {

@@ -4,7 +4,7 @@ import dev.parvi.entity.CommandContext;
 import dev.parvi.entity.Effect;
 import dev.parvi.entity.Rejection;
 
-final class Wallet extends WalletEntity {
+public final class Wallet extends WalletEntity {
     @Override
     protected Effect<Receipt> credit(WalletState state, Money command, CommandContext context) {
         return persist(credited(command)).thenReply(after -> Shop.receipt(true));
@@ -12,17 +12,24 @@ final class Wallet extends WalletEntity {
 
     @Override
     protected Effect<Receipt> charge(WalletState state, Money command, CommandContext context) {
-        if (command.getAmount() <= state.getBalance()) return persist(charged(command)).thenReply(after -> Shop.receipt(true));
-        return command.getAmount() % 2 == 0 ? reply(Shop.receipt(false)) : reject(Rejection.Code.FAILED_PRECONDITION, "the balance is too low");
+        if (command.getAmount() <= state.getBalance())
+            return persist(charged(command)).thenReply(after -> Shop.receipt(true));
+        return command.getAmount() % 2 == 0
+                ? reply(Shop.receipt(false))
+                : reject(Rejection.Code.FAILED_PRECONDITION, "the balance is too low");
     }
 
     @Override
     protected WalletState credited(WalletState state, Credited event) {
-        return WalletState.newBuilder().setBalance(state.getBalance() + event.getMoney().getAmount()).build();
+        return WalletState.newBuilder()
+                .setBalance(state.getBalance() + event.getMoney().getAmount())
+                .build();
     }
 
     @Override
     protected WalletState charged(WalletState state, Charged event) {
-        return WalletState.newBuilder().setBalance(state.getBalance() - event.getMoney().getAmount()).build();
+        return WalletState.newBuilder()
+                .setBalance(state.getBalance() - event.getMoney().getAmount())
+                .build();
     }
 }
