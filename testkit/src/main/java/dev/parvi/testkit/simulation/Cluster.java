@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The nodes on one store. Each entity and each worker has a node that owns it, but others may believe the same. */
 final class Cluster {
@@ -164,6 +166,22 @@ final class Cluster {
                 .map(worker -> worker.consumer().name())
                 .distinct()
                 .toList();
+    }
+
+    /** Returns a consumer whose stored position has not passed all its events, as after a reset, or null. */
+    @Nullable
+    String behind() {
+        for (var consumer : consumers())
+            for (var worker = 0; worker < run.workers(); worker++) {
+                var cursor = disk.position(consumer.name(), worker).getCursor();
+                if (!feed.isAtEnd(entitiesOf(worker, consumer.type().name()), cursor))
+                    return consumer.name() + " has not read the feed to its end";
+            }
+        return null;
+    }
+
+    Predicate<String> entitiesOf(int worker, String type) {
+        return entity -> workerOf(entity) == worker && Disk.typeOf(entity).equals(type);
     }
 
     /** Entities belong to few workers, because idle ones only cost time. */

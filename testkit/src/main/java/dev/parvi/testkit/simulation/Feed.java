@@ -51,15 +51,29 @@ final class Feed {
         return prefix + items.size();
     }
 
+    /** Returns whether the feed has no wanted events after the cursor, also none that will only appear later. */
+    boolean isAtEnd(Predicate<String> isWanted, String cursor) {
+        if (!cursor.isEmpty() && !cursor.startsWith(prefix)) return false;
+        return items.subList(indexOf(cursor), items.size()).stream().noneMatch(item -> isServed(item.entry, isWanted));
+    }
+
+    private int indexOf(String cursor) {
+        return cursor.isEmpty() ? 0 : Integer.parseInt(cursor, prefix.length(), cursor.length(), 10);
+    }
+
+    private boolean isServed(Entry entry, Predicate<String> isWanted) {
+        return isWanted.test(entry.log()) && entry.revision() > disk.erased(entry.log());
+    }
+
     DeliveryStore.Page read(Predicate<String> isWanted, String cursor, int max) {
         if (!cursor.isEmpty() && !cursor.startsWith(prefix))
             throw new DeliveryStore.CursorLost("the cursor is from another store");
-        var next = cursor.isEmpty() ? 0 : Integer.parseInt(cursor, prefix.length(), cursor.length(), 10);
+        var next = indexOf(cursor);
         var size = network.repeats() ? 1 + loop.below(2) : max;
         var events = new ArrayList<Entry>();
         for (; next < items.size() && items.get(next).appearsAt <= loop.now() && events.size() < size; next++) {
             var entry = items.get(next).entry;
-            if (isWanted.test(entry.log()) && entry.revision() > disk.erased(entry.log())) events.add(entry);
+            if (isServed(entry, isWanted)) events.add(entry);
         }
         var delay = next < items.size() ? Math.max(0, loop.now() - items.get(next).storedAt - DELAY_MAX) : 0;
         return new DeliveryStore.Page(events, List.of(), prefix + next, events.size() < size, delay);

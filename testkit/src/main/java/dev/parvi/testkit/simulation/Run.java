@@ -196,6 +196,7 @@ final class Run {
         if (unfinished == null && loop.now() <= network.busyUntil()) unfinished = "messages are under way";
         if (unfinished == null && clients.areWaiting()) unfinished = "a command of a client has no outcome";
         if (unfinished == null) unfinished = cluster.checks().unfinished(declared);
+        if (unfinished == null) unfinished = cluster.behind();
         var isAtRest = unfinished == null;
         var calm = loop.now() - calmAt;
         if (isAtRest && wasAtRest) end();

@@ -109,12 +109,7 @@ final class StoreConnection implements DeliveryStore {
 
     @Override
     public CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max) {
-        return request(() -> cluster.feed()
-                .read(
-                        entity -> workerOf(entity) == worker
-                                && Disk.typeOf(entity).equals(entityType),
-                        cursor,
-                        max));
+        return request(() -> cluster.feed().read(cluster.entitiesOf(worker, entityType), cursor, max));
     }
 
     @Override
