@@ -1,7 +1,9 @@
 package dev.parvi.persistence;
 
+import dev.parvi.entity.outcomes.Logs;
+
 /** A record is missing from the journal or is not what was stored. The message names the file, the entity and the revision. */
-public final class DamagedRecord extends RuntimeException {
+public final class DamagedRecord extends RuntimeException implements Logs.Damaged {
     private final String entity;
     private final long revision;
     private final String what;
@@ -18,6 +20,7 @@ public final class DamagedRecord extends RuntimeException {
         return entity;
     }
 
+    @Override
     public long revision() {
         return revision;
     }

@@ -40,6 +40,7 @@ final class ConsumerRoutes {
         var consumer = request.entityType();
         var entity = request.entityId();
         if (!consumers.names().contains(consumer)) return unknown(consumer);
+        if (resolution == Resolution.SKIP && consumer.startsWith(".")) return unskippable();
         return consumers.resolve(consumer, entity, revision, resolution)
                 ? Answer.json(200, json -> json.writeStringField("entity", entity))
                 : Answer.problem(
@@ -55,8 +56,13 @@ final class ConsumerRoutes {
         if (!position.equals("first") && !position.equals("end"))
             return Answer.problem(
                     400, "invalid-position", "The position must be first or end, but is \"" + position + "\".");
+        if (position.equals("end") && consumer.startsWith(".")) return unskippable();
         consumers.reset(consumer, position.equals("end"));
         return Answer.json(200, json -> json.writeStringField("position", position));
+    }
+
+    private static Answer unskippable() {
+        return Answer.problem(400, "purge-not-skipped", "A purge cannot be skipped, because the deleted data would stay for good. Use --force to purge now.");
     }
 
     private Answer unknown(String consumer) {

@@ -420,7 +420,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     private void remove() {
         if (!removal.begins()) return;
-        when(Purger.isUnused(node.store(), type, persistenceId), (isUnused, failure) -> {
+        when(Purger.isUnused(node.store(), type, persistenceId, live.storedRevision()), (isUnused, failure) -> {
             if (failure != null) onUnremoved(failure);
             else if (Boolean.TRUE.equals(isUnused)) deleteMessages(live.storedRevision() - 1);
             else onEventsRemoved();

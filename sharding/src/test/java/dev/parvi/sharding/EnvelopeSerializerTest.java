@@ -61,7 +61,11 @@ class EnvelopeSerializerTest {
         var current = (EntityReply) overTheWire(new EntityReply("ledger", "a", "Take", rejection));
 
         assertThat(overTheWire(ofConsumer)).isEqualTo(ofConsumer);
-        assertThat(earlier.outcomeOf(ofConsumer)).isInstanceOf(NotServing.class);
+        assertThat(earlier.outcomeOf(ofConsumer)).isInstanceOf(OutcomeUnknown.class);
+        for (var isStored : new boolean[] {false, true}) {
+            var reply = new CommandOutcome.Completed(1, Total.getDefaultInstance(), isStored);
+            assertThat(new EntityReply("ledger", "a", "Take", reply, false).outcomeOf(ofConsumer) == reply).isEqualTo(isStored);
+        }
         assertThat(earlier.outcomeOf(ofClient)).isInstanceOf(Rejection.class);
         assertThat(current.outcomeOf(ofConsumer)).isInstanceOf(Rejection.class);
     }

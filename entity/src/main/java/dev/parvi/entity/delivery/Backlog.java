@@ -45,6 +45,7 @@ record Backlog(String unknown, Map<String, Long> first) {
         return store.feed(worker, entityType, cursor, PAGE).thenCompose(page -> {
             page.events().forEach(event -> first.merge(event.log(), event.revision(), Math::min));
             page.damaged().forEach(event -> first.merge(event.log(), event.revision(), Math::min));
+            if (page.delayMillis() > 0) return unknown("receives its events with a delay");
             return page.isLast()
                     ? CompletableFuture.completedFuture(new Backlog("", first))
                     : scan(store, entityType, worker, page.next(), first, pages - 1);

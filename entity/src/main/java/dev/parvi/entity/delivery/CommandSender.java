@@ -1,5 +1,6 @@
 package dev.parvi.entity.delivery;
 
+import java.util.stream.Stream;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
@@ -178,6 +179,11 @@ final class CommandSender implements EntityClient {
                 + step.getReceiver();
     }
 
+    /** Returns whether no command waits for its outcome. */
+    boolean isIdle() {
+        return byReceiver.isEmpty() && arrived.isEmpty();
+    }
+
     /** Returns whether all commands wait for receivers that are not available. */
     boolean isStalled() {
         return isStalled;
@@ -207,19 +213,19 @@ final class CommandSender implements EntityClient {
         private int attempts;
         private long retryAt;
 
-        /** The number in the key while the command searches for its earlier one; -1 if it keeps its key. */
-        private int tried = -1;
+        /** The keys with which the command has searched for its earlier outcome; none if it keeps its key. */
+        private final Set<String> tried = new HashSet<>(0);
 
         Command(EntityCommand command) {
             this.command = command;
         }
 
         /**
-         * After an operator has forced the event, a command tries the free numbers in order. The receiver rejects those of other commands. The numbers
-         * with outcomes come before all others, so an unchanged command finds its outcome before it could be executed again.
+         * After an operator has forced the event, a command tries the keys of its receiver in the order in which they were first sent, and then new
+         * ones. The receiver rejects those of other commands. Keys with outcomes come first, so an unchanged command finds its own.
          */
         Command numbered() {
-            if (tried < 0 && attempts == 0 && hasDerivedKey() && (context.isForced() || steps.isRenumbered()))
+            if (tried.isEmpty() && attempts == 0 && hasDerivedKey() && (context.isForced() || steps.isRenumbered()))
                 tryNextNumber();
             return this;
         }
@@ -229,9 +235,15 @@ final class CommandSender implements EntityClient {
         }
 
         private void tryNextNumber() {
-            do tried++;
-            while (taken.contains(context.keyOf(tried, command)));
-            command = command.withKey(context.keyOf(tried, command), false);
+            var receiver = command.entity();
+            var recorded = steps.recorded().stream()
+                    .filter(step -> step.getReceiver().equals(receiver) && step.getName().matches("/\\d+/"))
+                    .map(step -> context.key() + step.getName() + receiver);
+            var key = Stream.concat(recorded, Stream.iterate(0, n -> n + 1).map(n -> context.keyOf(n, command)))
+                    .filter(each -> !taken.contains(each) && tried.add(each))
+                    .findFirst()
+                    .orElseThrow();
+            command = command.withKey(key, false);
             attempts = 0;
         }
 
@@ -297,7 +309,7 @@ final class CommandSender implements EntityClient {
 
         private void onFailed(Rejection rejection) {
             if (rejection.code() != Rejection.Code.KEY_REUSED) throw rejection;
-            if (tried >= 0) tryNextNumber();
+            if (!tried.isEmpty()) tryNextNumber();
             else
                 throw ended(new Withheld("the delivery differs from an earlier one: it has " + describe() + ", but "
                         + rejection.message()));

@@ -51,9 +51,10 @@ final class Delivery {
         try {
             if (!isLate && now.uptime() >= endsAt) timeOut();
             var hasEnded = context.end().isDone();
-            if (!hasEnded) next = sender.advance(now);
-            else if (failure == null) failure = Failures.of(context.end());
-            isOver = hasEnded && hasReturned && failure == null && sender.hasRecordedTimers();
+            // Commands that the consumer's code has sent before it failed still get their outcomes.
+            if (failure == null) next = sender.advance(now);
+            if (failure == null && hasEnded && sender.isIdle()) failure = Failures.of(context.end());
+            isOver = hasEnded && hasReturned && failure == null && sender.isIdle() && sender.hasRecordedTimers();
         } catch (RuntimeException failed) {
             fail(Failures.cause(failed));
         }
@@ -67,6 +68,7 @@ final class Delivery {
         isLate = true;
         var what = hasReturned ? "the event was not handled within " : "the consumer's method took more than ";
         var problem = sender.lastProblem();
+        if (context.end().isCompletedExceptionally()) failure = failure != null ? failure : Failures.of(context.end());
         fail(new TimeoutException(what + TIMEOUT.toSeconds() + " s" + (problem.isEmpty() ? "" : "; " + problem)));
         if (!hasReturned) interrupt.run();
     }

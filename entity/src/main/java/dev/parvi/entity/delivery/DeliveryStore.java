@@ -1,5 +1,6 @@
 package dev.parvi.entity.delivery;
 
+import java.time.Duration;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.EventRecord;
 import java.util.List;
@@ -9,6 +10,9 @@ import java.util.concurrent.CompletableFuture;
 public interface DeliveryStore extends Logs {
     /** The number of workers of each consumer. It must never change, because positions are stored for them. */
     int WORKERS = 4;
+
+    /** The longest time until the feed of any store contains an event, unless it reports a delay. */
+    Duration FEED_DELAY_MAX = Duration.ofSeconds(10);
 
     /** Returns the worker, counted from 0, that receives the events of this entity. */
     int workerOf(String entity);

@@ -46,10 +46,7 @@ final class DueTimers {
 
     private static final Duration STORE_PAUSE = Duration.ofSeconds(1);
 
-    /** The longest time until the feed of any store contains an event, unless it reports a delay. */
-    private static final Duration FEED_DELAY_MAX = Duration.ofSeconds(10);
-
-    private static final Duration READ_AHEAD = READ_EVERY.plus(FEED_DELAY_MAX).plusSeconds(1);
+    private static final Duration READ_AHEAD = READ_EVERY.plus(DeliveryStore.FEED_DELAY_MAX).plusSeconds(1);
     private static final Duration SEEN_FOR = Duration.ofMinutes(10);
     private static final int SEEN_MAX = 50_000;
 
@@ -202,7 +199,7 @@ final class DueTimers {
         return CompletableFuture.allOf(heads.values().toArray(CompletableFuture<?>[]::new))
                 .handle((read, failure) -> now -> heads.forEach((entity, head) -> {
                     if (!head.isCompletedExceptionally())
-                        seen.put(entity, new Seen(head.join(), now.after(FEED_DELAY_MAX)));
+                        seen.put(entity, new Seen(head.join(), now.after(DeliveryStore.FEED_DELAY_MAX)));
                 }));
     }
 
@@ -276,7 +273,7 @@ final class DueTimers {
                     return false;
                 }
                 var lane = lanes.of(timer.entity());
-                if (lane != null && lane.attempts() > 0 && lane.next() > timer.revision())
+                if (lane != null && lane.attempts() > 0)
                     return postpone(HELD_MIN, HELD_MAX, now);
                 if (required < 0 && mayStart) reading = host.watch(readHead());
                 return required >= 0 && lane == null && makesRoom(now);
@@ -299,7 +296,7 @@ final class DueTimers {
             required = head.revision;
             position = head.position;
             var earlier = seen.get(timer.entity());
-            inFeedAt = earlier != null && earlier.revision >= required ? earlier.inFeedAt : now.after(FEED_DELAY_MAX);
+            inFeedAt = earlier != null && earlier.revision >= required ? earlier.inFeedAt : now.after(DeliveryStore.FEED_DELAY_MAX);
         }
 
         /** Until the worker has caught up with the stored position, the timer may be from another worker that is repeating old events. */

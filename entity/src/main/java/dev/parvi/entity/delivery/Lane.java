@@ -37,6 +37,7 @@ final class Lane {
     private int attempts;
     private String failure = "";
     private boolean isForced;
+    private long delayedUntil;
 
     /** What a lane waits for. */
     sealed interface State {}
@@ -51,13 +52,7 @@ final class Lane {
     record Delivering(Delivery delivery) implements State {}
 
     /** For the next attempt at this time, or for an operator if it is 0. */
-    record Failed(long retryMillis) implements State {
-        /** An attempt that a wrong clock has planned is made now. */
-        boolean isDue(Tick now) {
-            return retryMillis > 0
-                    && (retryMillis <= now.millis() || retryMillis > now.millis() + PAUSE_MAX.toMillis());
-        }
-    }
+    record Failed(long retryMillis) implements State {}
 
     Lane(String entity, long next) {
         this.entity = entity;
@@ -96,6 +91,19 @@ final class Lane {
 
     void enter(State other) {
         state = other;
+    }
+
+    /** Makes no attempt during this time, whatever the clock does. */
+    void delay(Duration pause, String reason, Tick now) {
+        delayedUntil = now.after(pause);
+        if (attempts == 0) failure = reason;
+        if (state instanceof Ready) state = new Failed(now.millis() + pause.toMillis());
+    }
+
+    /** Returns whether it is time for the next attempt. One that a wrong clock has planned is made now. */
+    boolean isDue(Tick now) {
+        if (!(state instanceof Failed failed) || failed.retryMillis == 0 || delayedUntil > now.uptime()) return false;
+        return failed.retryMillis <= now.millis() || failed.retryMillis > now.millis() + PAUSE_MAX.toMillis();
     }
 
     /** Returns the revision of the first undelivered event. */

@@ -29,7 +29,7 @@ final class Lanes {
     private static final int STALLED_MAX = 2_000;
 
     /** A purge usually waits for a few attempts. */
-    private static final int PURGE_ATTEMPTS_USUAL = 5;
+    private static final int PURGE_ATTEMPTS_USUAL = 3;
 
     private final WorkerHost host;
     private final EventConsumer<?> consumer;
@@ -64,23 +64,28 @@ final class Lanes {
             EventConsumer<?> consumer,
             ConsumerPosition position,
             Map<String, Delivery> outdated,
-            Consumer<List<Schedule.Change>> onTimers) {
+            Consumer<List<Schedule.Change>> onTimers, Tick now) {
         this.host = host;
         this.consumer = consumer;
         this.outdated = outdated;
         this.onTimers = onTimers;
-        for (var held : position.getHeldList()) add(new Lane(held));
+        for (var held : position.getHeldList()) add(new Lane(held), now);
         for (var refused : position.getRefusedList()) earlierRejections.put(refused.getIdempotencyKey(), refused);
     }
 
-    private Lane add(Lane lane) {
+    private Lane add(Lane lane, Tick now) {
         all.put(lane.entity(), lane);
+        // The first pass over a store may find a tombstone before it is in the feed of the other consumers, where a purge looks for it.
+        if (consumer instanceof Purger && !lane.isForced()) {
+            lane.delay(DeliveryStore.FEED_DELAY_MAX, "the purge waits until all consumers can have received the deletion", now);
+            hasChanged = true;
+        }
         if (lane.state() instanceof Lane.Ready) (lane.attempts() == 0 ? ready : retried).add(lane);
         return lane;
     }
 
     /** Takes the events of a page. A damaged event is read from the history, so that it fails there after the events before it. */
-    void offer(DeliveryStore.Page page) {
+    void offer(DeliveryStore.Page page, Tick now) {
         ofPage.clear();
         if (page.events().isEmpty() && page.damaged().isEmpty()) return;
         hasChanged |= !(consumer instanceof Purger);
@@ -90,21 +95,21 @@ final class Lanes {
         for (var event : page.damaged()) if (isNew(event)) firstDamaged.merge(event.log(), event.revision(), Math::min);
         for (var event : page.events())
             if (isNew(event))
-                lane(event.log(), Math.min(event.revision(), firstDamaged.getOrDefault(event.log(), Long.MAX_VALUE)))
+                lane(event.log(), Math.min(event.revision(), firstDamaged.getOrDefault(event.log(), Long.MAX_VALUE)), now)
                         .offer(event);
         for (var event : page.damaged())
-            if (isNew(event)) lane(event.log(), event.revision()).extendTo(event.revision());
+            if (isNew(event)) lane(event.log(), event.revision(), now).extendTo(event.revision());
     }
 
     private boolean isNew(Logs.Entry event) {
         return event.revision() > handled.getOrDefault(event.log(), 0L) && Purger.concerns(consumer, event);
     }
 
-    private Lane lane(String entity, long first) {
+    private Lane lane(String entity, long first, Tick now) {
         var lane = all.get(entity);
         if (lane == null) {
-            lane = add(new Lane(entity, first));
-            ofPage.add(lane);
+            lane = add(new Lane(entity, first), now);
+            if (lane.state() instanceof Lane.Ready) ofPage.add(lane);
         }
         return lane;
     }
@@ -125,7 +130,7 @@ final class Lanes {
     private void queueRetries(Tick now) {
         retriesAt = now.after(RETRIES_EVERY);
         for (var lane : all.values()) {
-            if (!(lane.state() instanceof Lane.Failed failed && failed.isDue(now))) continue;
+            if (!lane.isDue(now)) continue;
             lane.enter(new Lane.Ready());
             retried.add(lane);
         }

@@ -1,5 +1,7 @@
 package dev.parvi.entity.delivery;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.outcomes.Logs;
@@ -61,6 +63,17 @@ final class Purge {
                                 inTurn(receivers, consumer -> StepLog.erase(store, consumer, entity, tombstone))));
     }
 
+    /** Earlier releases have stored the outcomes of consumers' commands only with the events. */
+    CompletableFuture<Boolean> isUnused() {
+        return consumersOf(type).thenCombine(store.head(OutcomeLog.PREFIX + entity), (declared, outcomes) -> declared.isEmpty() && outcomes == 0).thenCompose(mayBe -> {
+            var isUnused = new AtomicBoolean(mayBe);
+            return pages(entity, 1, mayBe ? tombstone - 1 : 0, outcomes -> {
+                if (!outcomes.isEmpty()) isUnused.set(false);
+                return DONE;
+            }).thenApply(done -> isUnused.get());
+        });
+    }
+
     private CompletableFuture<List<String>> consumersOf(String entityType) {
         return consumers.computeIfAbsent(entityType, store::consumersOf);
     }
@@ -100,13 +113,20 @@ final class Purge {
     private CompletableFuture<Void> pages(
             String name, long from, long to, Function<List<Logs.Entry>, CompletableFuture<Void>> onPage) {
         if (from > to) return DONE;
-        return store.read(name, from, to, PAGE).thenCompose(entries -> {
+        return readable(name, from, to).thenCompose(entries -> {
             if (entries.isEmpty()) return DONE;
             var outcomes = entries.stream().filter(this::isKept).toList();
             return onPage.apply(outcomes)
                     .thenCompose(done ->
                             pages(name, entries.get(entries.size() - 1).revision() + 1, to, onPage));
         });
+    }
+
+    /** Returns an event without content in place of a damaged one, which must not prevent a deletion. */
+    private CompletableFuture<List<Logs.Entry>> readable(String name, long from, long to) {
+        return store.read(name, from, to, PAGE).exceptionallyCompose(failure -> Failures.cause(failure) instanceof Logs.Damaged damaged
+                ? CompletableFuture.completedFuture(List.of(new Logs.Entry(name, Math.max(from, damaged.revision()), EventRecord.getDefaultInstance())))
+                : CompletableFuture.failedFuture(failure));
     }
 
     private boolean isKept(Logs.Entry entry) {

@@ -28,11 +28,8 @@ public final class Purger<E extends Message> extends EventConsumer<E> {
     }
 
     /** Returns whether the owner of an entity with a stored tombstone can remove its events at once, because no consumer has to do with it. */
-    public static CompletableFuture<Boolean> isUnused(DeliveryStore store, String entityType, String entity) {
-        return store.consumersOf(entityType)
-                .thenCombine(
-                        store.head(OutcomeLog.PREFIX + entity),
-                        (consumers, outcomes) -> consumers.isEmpty() && outcomes == 0);
+    public static CompletableFuture<Boolean> isUnused(DeliveryStore store, String entityType, String entity, long tombstone) {
+        return new Purge(store, entityType, entity, tombstone).isUnused();
     }
 
     /** A purger receives only tombstones, so that no other event can hold it up. */

@@ -188,7 +188,7 @@ public final class Worker {
             cursor = stored.getCursor();
             storedAt = now.uptime();
             checkedAt = now.uptime();
-            lanes = new Lanes(host, session.consumer(), stored, outdated, this::onTimers);
+            lanes = new Lanes(host, session.consumer(), stored, outdated, this::onTimers, now);
             timers = new DueTimers(host, consumer.name(), log, lanes, now);
             host.observer().onHeld(lanes.heldCount());
         }
@@ -241,7 +241,7 @@ public final class Worker {
         }
 
         private void onPage(DeliveryStore.Page page, Tick begun, Tick now) {
-            lanes.offer(page);
+            lanes.offer(page, now);
             cursor = page.next();
             if (page.isLast()) timers.onFeedEnd(begun, page.delayMillis());
             step = new Deliveries(now.after(SLOW), later -> finishPage(page.isLast(), later));

@@ -156,7 +156,7 @@ final class FinalOutcomes<P> {
                         pending,
                         pipeline.recall(owner.command(pending), found.get(n).get()),
                         0);
-            else if (!round.add(pending)) later.add(pending);
+            else if (!later.isEmpty() || !round.add(pending)) later.add(pending);
         }
         for (var n = later.size() - 1; n >= 0; n--) waiting.addFirst(later.get(n));
         if (!round.intent.isEmpty()) sequencer.append(round.intent, round.before);
@@ -191,12 +191,14 @@ final class FinalOutcomes<P> {
         private final List<OutcomeRecord> outcomes = new ArrayList<>();
         private final List<EventRecord> intent = new ArrayList<>();
         private long bytes;
+        private int decided;
 
         /** Decides the command. Returns false, and changes nothing, if it must wait for the next round. */
         boolean add(P pending) {
             if (bytes > ROUND_BYTES_MAX || intent.size() > ROUND_EVENTS_MAX) return false;
             var command = owner.command(pending);
             var decision = owner.decide(pending);
+            decided++;
             if (decision instanceof Decision.Append append) {
                 intent.addAll(append.events());
                 append.events().forEach(event -> bytes += event.getSerializedSize());
@@ -213,7 +215,7 @@ final class FinalOutcomes<P> {
             var record = outcome instanceof CommandOutcome.Completed completed
                     ? OutcomeRecords.of(command, completed.reply(), completed.revision(), owner.now())
                     : OutcomeRecords.of(command, (Rejection) outcome, before.revision(), owner.now());
-            outcomes.add(record);
+            outcomes.add(pipeline.isDeleted() ? OutcomeRecords.erased(record) : record);
             bytes += record.getSerializedSize();
             unstored.add(new Answer<>(pending, outcome));
             return true;
@@ -225,11 +227,10 @@ final class FinalOutcomes<P> {
          */
         CompletableFuture<Optional<OutcomeLog>> store() {
             var revision = before.revision();
-            // An intent that can never be completed would stay open.
+            // An intent that can never be completed would stay open. The next attempts of several commands hardly share a round again.
+            var tooLarge = "the command has more events than the store accepts in one append";
             if (!intent.isEmpty() && !owner.logs().fits(intent))
-                return CompletableFuture.failedFuture(Rejection.of(
-                        Rejection.Code.ENTITY_FAILED,
-                        "the command has more events than the store accepts in one append"));
+                return CompletableFuture.failedFuture(decided == 1 ? Rejection.of(Rejection.Code.ENTITY_FAILED, tooLarge) : new NotServing(tooLarge));
             var head = outcomes.isEmpty() && read.last().getRevision() <= revision
                     ? CompletableFuture.completedFuture(revision)
                     : owner.logs().head(owner.entity());

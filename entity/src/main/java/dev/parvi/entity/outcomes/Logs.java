@@ -39,6 +39,11 @@ public interface Logs {
                 .setPayload(payload.toByteString());
     }
 
+    /** A failure of {@link #read} that no later attempt repairs. */
+    interface Damaged {
+        long revision();
+    }
+
     /** A stored event. It has no type if it is unreadable. */
     record Entry(String log, long revision, EventRecord event) {
         /** Returns whether the event has a message of this type. */

@@ -108,14 +108,13 @@ public final class Export {
                 var at = cursor;
                 var page = Retry.get(() -> store.entities(prefix, at, PAGE));
                 workers.forEach(page.entities(), extent -> {
-                    if (!isOfThisStore(extent.entity())) new History(extent, out).write();
+                    if (!isOfThisStore(extent.entity()) && !isLog(extent.entity())) new History(extent, out).write();
                 });
                 cursor = page.next();
                 if (!cursor.isEmpty()) out.write(checkpoint(cursor));
                 out.flush();
             } while (!cursor.isEmpty());
-            if (!prefix.isEmpty())
-                for (var logs : List.of(OutcomeLog.PREFIX + prefix, StepLog.PREFIX)) writeLogs(logs, workers, out);
+            writeLogs(workers, out);
         }
         out.write(ExportBlock.newBuilder()
                 .setFooter(ExportFooter.newBuilder().setTotals(tally.totals().toStored()))
@@ -124,14 +123,17 @@ public final class Export {
         return tally.totals();
     }
 
-    /** Adds Parvi's own logs about the wanted entities. There is no checkpoint between them, because a cursor is valid for one prefix. */
-    private void writeLogs(String start, WorkerPool workers, ExportFile.Writer out) {
+    /**
+     * Adds Parvi's own logs about the wanted entities. They come last, so that they have the outcome of every command that an exported event
+     * depends on. There is no checkpoint between them, because a cursor is valid for one prefix.
+     */
+    private void writeLogs(WorkerPool workers, ExportFile.Writer out) {
         var cursor = "";
         do {
             var at = cursor;
-            var page = Retry.get(() -> store.entities(start, at, PAGE));
+            var page = Retry.get(() -> store.entities(".", at, PAGE));
             workers.forEach(page.entities(), extent -> {
-                if (subjectOf(extent.entity()).startsWith(prefix)) new History(extent, out).write();
+                if (isLog(extent.entity()) && subjectOf(extent.entity()).startsWith(prefix)) new History(extent, out).write();
             });
             cursor = page.next();
         } while (!cursor.isEmpty());
@@ -145,7 +147,11 @@ public final class Export {
 
     /** Returns what an entity adds to the totals. Users count their own entities and events, not the logs about them. */
     static Totals counted(String id, Totals totals) {
-        return subjectOf(id).equals(id) ? totals : Totals.NONE;
+        return isLog(id) ? Totals.NONE : totals;
+    }
+
+    private static boolean isLog(String id) {
+        return !subjectOf(id).equals(id);
     }
 
     /** Returns whether the entity holds data that is only valid in this store, such as its owner or a position in its change feed. */

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.delivery;
 
+import static dev.parvi.entity.LedgerCommands.command;
 import static dev.parvi.persistence.delivery.VirtualNode.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -105,6 +106,17 @@ class DifferingDeliveryTest {
         assertThat(failure()).endsWith("it has a scheduled Add for ledger/b instead of a scheduled Add for ledger/a");
         node.resolve("s", Resolution.FORCE).pass(100);
         assertThat(List.of(node.total("a"), node.total("b"))).containsExactly(0L, 70L);
+    }
+
+    @Test
+    void a_forced_command_finds_its_outcome_behind_one_with_a_key_of_the_consumer() {
+        VirtualNode.Reaction both = context -> {
+            context.ask(command("a", "Add", 1, "own"));
+            context.await(send(context, "a", "Add", 70).thenRun(() -> VirtualNode.fail(context)));
+        };
+        node.reactions.put("s/1", both);
+
+        assertThat(node.add("s", 1).start().resolve("s", Resolution.FORCE).total("a")).isEqualTo(71);
     }
 
     private void refundFails() {

@@ -1,9 +1,13 @@
 package dev.parvi.persistence.delivery;
 
+import static dev.parvi.entity.LedgerCommands.command;
 import static dev.parvi.entity.LedgerCommands.deletion;
 import static dev.parvi.persistence.delivery.VirtualNode.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.entity.Origin;
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandOutcome.Completed;
 import dev.parvi.entity.Ledger;
@@ -29,7 +33,7 @@ class PurgeTest {
     void events_are_purged_only_after_the_consumer_has_handled_them() {
         node.reactions.put("s/1", context -> send(context, "a", "Add", 70));
         node.start().kill().add("s", 1).ask(deletion("s", ""));
-        node.start(purger()).pass(10);
+        node.start(purger()).pass(12);
         assertThat(history("ledger/s")).hasSize(2);
         assertThat(reason())
                 .isEqualTo("the purge waits for the consumer steps, which has not handled revision 1 of ledger/s");
@@ -62,7 +66,7 @@ class PurgeTest {
                     if (replies.size() < 5) VirtualNode.fail(context);
                 })));
         node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
-        node.pass(5);
+        node.pass(12);
         assertThat(reason()).endsWith("has not handled revision 1 of ledger/s");
 
         node.pass(60);
@@ -85,7 +89,7 @@ class PurgeTest {
                                         : "completed")));
         });
         node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
-        node.pass(10).reset(false);
+        node.pass(20).reset(false);
 
         assertThat(kinds).containsExactly("completed", "FAILED_PRECONDITION", "completed", "FAILED_PRECONDITION");
         assertThat(history(".outcomes/ledger/a")).hasSize(2).allSatisfy(entry -> {
@@ -106,7 +110,7 @@ class PurgeTest {
                 })));
         node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
 
-        assertThat(node.pass(10).reset(false).pass(12).total("b")).isZero();
+        assertThat(node.pass(20).reset(false).pass(12).total("b")).isZero();
         assertThat(node.held().get(0).getFailure())
                 .endsWith("after a command to ledger/a, whose reply was removed with that entity");
     }
@@ -120,9 +124,43 @@ class PurgeTest {
                         ? CompletableFuture.failedFuture(new NotServing("away"))
                         : null);
         node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
-        node.pass(10).faults.clear();
+        node.pass(12).faults.clear();
 
         assertThat(node.pass(30).reset(false).log).isEmpty();
+        assertThat(history("ledger/a")).hasSize(1);
+    }
+
+    @Test
+    void a_tombstone_that_the_purger_finds_before_the_feed_of_the_consumer_has_it_is_not_purged() {
+        node.reactions.put("s/1", context -> send(context, "a", "Add", 70));
+        node.add("other", 1).start().add("s", 1).ask(deletion("s", ""));
+        // As on Cassandra, only a first pass reads the latest events.
+        node.faults.put("feed", arguments -> arguments[2].equals("")
+                ? null
+                : CompletableFuture.completedFuture(new DeliveryStore.Page(List.of(), List.of(), (String) arguments[2], true, 0)));
+        node.start(purger()).pass(5).faults.clear();
+
+        assertThat(node.pass(20).total("a")).isEqualTo(70);
+        assertThat(history("ledger/s")).hasSize(1);
+    }
+
+    @Test
+    void the_owner_leaves_an_entity_to_the_purger_if_an_earlier_release_has_stored_a_consumers_command() {
+        node.ask(command("a", "Add", 70, "steps/1/order/o1/0/ledger/a").withOrigin(Origin.UNKNOWN));
+        node.ask(command("b", "Add", 70, "of a client").withOrigin(Origin.UNKNOWN));
+
+        assertThat(Purger.isUnused(node.store, "ledger", "ledger/a", 2).join()).isFalse();
+        assertThat(Purger.isUnused(node.store, "ledger", "ledger/b", 2).join()).isTrue();
+    }
+
+    @Test
+    void a_damaged_event_does_not_prevent_a_purge() {
+        node.add("a", 1).add("a", 1).start().pass(1).ask(deletion("a", ""));
+        node.faults.put("read", arguments -> arguments[0].equals("ledger/a") && arguments[1].equals(1L)
+                ? CompletableFuture.failedFuture(new DamagedRecord("journal", "ledger/a", 1, "is damaged"))
+                : null);
+        node.start(purger()).pass(12);
+
         assertThat(history("ledger/a")).hasSize(1);
     }
 

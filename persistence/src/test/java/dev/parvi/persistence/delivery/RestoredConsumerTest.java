@@ -5,6 +5,7 @@ import static dev.parvi.persistence.delivery.VirtualNode.CONSUMER;
 import static dev.parvi.persistence.delivery.VirtualNode.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.Positions;
@@ -91,6 +92,22 @@ class RestoredConsumerTest {
         assertThat(target.stored(CONSUMER))
                 .allSatisfy(position -> assertThat(position.getStopped()).endsWith("it is from another server"));
         assertThat(target.reset(false).received).containsExactly("s/1", "s/1", "s/2");
+    }
+
+    @Test
+    void an_export_has_the_outcomes_of_commands_that_were_rejected_while_it_read_the_entities() throws IOException {
+        source.reactions.put("s/1", context -> send(context, "a", "Take", 70));
+        for (var n = 0; n < 600; n++) source.add("other" + n, 1);
+        var isSent = new AtomicBoolean();
+        var file = new ByteArrayOutputStream();
+        new Export(source.events, "", (totals, share) -> {
+            if (!isSent.getAndSet(true)) source.add("s", 1).start();
+        }).to(file);
+        new Import(target.events, "", (totals, share) -> {}).from("export", new ByteArrayInputStream(file.toByteArray()), 0);
+        target.reactions.putAll(source.reactions);
+
+        assertThat(target.add("a", 100).start().reset(false).received).containsExactly("s/1");
+        assertThat(target.total("a")).isEqualTo(100);
     }
 
     private void restore(String prefix) throws IOException {

@@ -150,6 +150,18 @@ class WorkerTest {
     }
 
     @Test
+    void a_command_that_was_sent_before_a_failure_takes_effect_although_the_event_still_fails() {
+        node.reactions.put("s/1", context -> {
+            send(context, "a", "Add", 70).thenRun(() -> send(context, "b", "Add", 1));
+            VirtualNode.fail(context);
+        });
+        node.add("s", 1).start().pass(10);
+
+        assertThat(List.of(node.total("a"), node.total("b"))).containsExactly(70L, 0L);
+        assertThat(node.held().get(0).getFailure()).contains("the mail server is down");
+    }
+
+    @Test
     void an_error_of_the_receiver_fails_the_event_and_is_not_taken_for_a_rejection() {
         node.reactions.put(
                 "s/1", context -> send(context, "a", "Fail", 0).thenCompose(outcome -> send(context, "b", "Add", 1)));
