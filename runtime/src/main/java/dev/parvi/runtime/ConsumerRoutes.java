@@ -62,7 +62,10 @@ final class ConsumerRoutes {
     }
 
     private static Answer unskippable() {
-        return Answer.problem(400, "purge-not-skipped", "A purge cannot be skipped, because the deleted data would stay for good. Use --force to purge now.");
+        return Answer.problem(
+                400,
+                "purge-not-skipped",
+                "A purge cannot be skipped, because the deleted data would stay for good. Use --force to purge now.");
     }
 
     private Answer unknown(String consumer) {

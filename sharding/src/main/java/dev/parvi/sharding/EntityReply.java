@@ -3,7 +3,6 @@ package dev.parvi.sharding;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.OutcomeUnknown;
-import dev.parvi.entity.Rejection;
 import dev.parvi.entity.outcomes.RetryPolicy;
 
 /**
@@ -25,9 +24,12 @@ record EntityReply(String type, String id, String method, CommandOutcome outcome
         if (keepsOutcomes || !command.origin().hasFinalOutcomes()) return outcome;
         var isPremature = outcome.fold(
                 completed -> !completed.replayed(),
-                rejection -> RetryPolicy.of(command, rejection) == RetryPolicy.Verdict.FINAL && RetryPolicy.mayBeOvertaken(command, rejection),
+                rejection -> RetryPolicy.of(command, rejection) == RetryPolicy.Verdict.FINAL
+                        && RetryPolicy.mayBeOvertaken(command, rejection),
                 notServing -> false,
                 unknown -> false);
-        return isPremature ? new OutcomeUnknown("the entity runs on an earlier release, which stores only outcomes with events") : outcome;
+        return isPremature
+                ? new OutcomeUnknown("the entity runs on an earlier release, which stores only outcomes with events")
+                : outcome;
     }
 }

@@ -64,7 +64,8 @@ class EnvelopeSerializerTest {
         assertThat(earlier.outcomeOf(ofConsumer)).isInstanceOf(OutcomeUnknown.class);
         for (var isStored : new boolean[] {false, true}) {
             var reply = new CommandOutcome.Completed(1, Total.getDefaultInstance(), isStored);
-            assertThat(new EntityReply("ledger", "a", "Take", reply, false).outcomeOf(ofConsumer) == reply).isEqualTo(isStored);
+            assertThat(new EntityReply("ledger", "a", "Take", reply, false).outcomeOf(ofConsumer) == reply)
+                    .isEqualTo(isStored);
         }
         assertThat(earlier.outcomeOf(ofClient)).isInstanceOf(Rejection.class);
         assertThat(current.outcomeOf(ofConsumer)).isInstanceOf(Rejection.class);

@@ -1,6 +1,5 @@
 package dev.parvi.entity.delivery;
 
-import java.util.stream.Stream;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
@@ -24,6 +23,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -237,7 +237,8 @@ final class CommandSender implements EntityClient {
         private void tryNextNumber() {
             var receiver = command.entity();
             var recorded = steps.recorded().stream()
-                    .filter(step -> step.getReceiver().equals(receiver) && step.getName().matches("/\\d+/"))
+                    .filter(step -> step.getReceiver().equals(receiver)
+                            && step.getName().matches("/\\d+/"))
                     .map(step -> context.key() + step.getName() + receiver);
             var key = Stream.concat(recorded, Stream.iterate(0, n -> n + 1).map(n -> context.keyOf(n, command)))
                     .filter(each -> !taken.contains(each) && tried.add(each))

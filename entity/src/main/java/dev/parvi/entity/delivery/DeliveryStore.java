@@ -1,8 +1,8 @@
 package dev.parvi.entity.delivery;
 
-import java.time.Duration;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.EventRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -46,7 +46,8 @@ final class DueTimers {
 
     private static final Duration STORE_PAUSE = Duration.ofSeconds(1);
 
-    private static final Duration READ_AHEAD = READ_EVERY.plus(DeliveryStore.FEED_DELAY_MAX).plusSeconds(1);
+    private static final Duration READ_AHEAD =
+            READ_EVERY.plus(DeliveryStore.FEED_DELAY_MAX).plusSeconds(1);
     private static final Duration SEEN_FOR = Duration.ofMinutes(10);
     private static final int SEEN_MAX = 50_000;
 
@@ -273,8 +274,7 @@ final class DueTimers {
                     return false;
                 }
                 var lane = lanes.of(timer.entity());
-                if (lane != null && lane.attempts() > 0)
-                    return postpone(HELD_MIN, HELD_MAX, now);
+                if (lane != null && lane.attempts() > 0) return postpone(HELD_MIN, HELD_MAX, now);
                 if (required < 0 && mayStart) reading = host.watch(readHead());
                 return required >= 0 && lane == null && makesRoom(now);
             } catch (InvalidProtocolBufferException | RuntimeException failure) {
@@ -296,7 +296,9 @@ final class DueTimers {
             required = head.revision;
             position = head.position;
             var earlier = seen.get(timer.entity());
-            inFeedAt = earlier != null && earlier.revision >= required ? earlier.inFeedAt : now.after(DeliveryStore.FEED_DELAY_MAX);
+            inFeedAt = earlier != null && earlier.revision >= required
+                    ? earlier.inFeedAt
+                    : now.after(DeliveryStore.FEED_DELAY_MAX);
         }
 
         /** Until the worker has caught up with the stored position, the timer may be from another worker that is repeating old events. */

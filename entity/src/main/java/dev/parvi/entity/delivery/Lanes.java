@@ -64,7 +64,8 @@ final class Lanes {
             EventConsumer<?> consumer,
             ConsumerPosition position,
             Map<String, Delivery> outdated,
-            Consumer<List<Schedule.Change>> onTimers, Tick now) {
+            Consumer<List<Schedule.Change>> onTimers,
+            Tick now) {
         this.host = host;
         this.consumer = consumer;
         this.outdated = outdated;
@@ -75,9 +76,13 @@ final class Lanes {
 
     private Lane add(Lane lane, Tick now) {
         all.put(lane.entity(), lane);
-        // The first pass over a store may find a tombstone before it is in the feed of the other consumers, where a purge looks for it.
+        // The first pass over a store may find a tombstone before it is in the feed of the other consumers, where a
+        // purge looks for it.
         if (consumer instanceof Purger && !lane.isForced()) {
-            lane.delay(DeliveryStore.FEED_DELAY_MAX, "the purge waits until all consumers can have received the deletion", now);
+            lane.delay(
+                    DeliveryStore.FEED_DELAY_MAX,
+                    "the purge waits until all consumers can have received the deletion",
+                    now);
             hasChanged = true;
         }
         if (lane.state() instanceof Lane.Ready) (lane.attempts() == 0 ? ready : retried).add(lane);
@@ -95,7 +100,10 @@ final class Lanes {
         for (var event : page.damaged()) if (isNew(event)) firstDamaged.merge(event.log(), event.revision(), Math::min);
         for (var event : page.events())
             if (isNew(event))
-                lane(event.log(), Math.min(event.revision(), firstDamaged.getOrDefault(event.log(), Long.MAX_VALUE)), now)
+                lane(
+                                event.log(),
+                                Math.min(event.revision(), firstDamaged.getOrDefault(event.log(), Long.MAX_VALUE)),
+                                now)
                         .offer(event);
         for (var event : page.damaged())
             if (isNew(event)) lane(event.log(), event.revision(), now).extendTo(event.revision());

@@ -1,17 +1,17 @@
 package dev.parvi.entity.delivery;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.parvi.protobuf.EventRecord;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.outcomes.OutcomeLog;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -65,13 +65,18 @@ final class Purge {
 
     /** Earlier releases have stored the outcomes of consumers' commands only with the events. */
     CompletableFuture<Boolean> isUnused() {
-        return consumersOf(type).thenCombine(store.head(OutcomeLog.PREFIX + entity), (declared, outcomes) -> declared.isEmpty() && outcomes == 0).thenCompose(mayBe -> {
-            var isUnused = new AtomicBoolean(mayBe);
-            return pages(entity, 1, mayBe ? tombstone - 1 : 0, outcomes -> {
-                if (!outcomes.isEmpty()) isUnused.set(false);
-                return DONE;
-            }).thenApply(done -> isUnused.get());
-        });
+        return consumersOf(type)
+                .thenCombine(
+                        store.head(OutcomeLog.PREFIX + entity),
+                        (declared, outcomes) -> declared.isEmpty() && outcomes == 0)
+                .thenCompose(mayBe -> {
+                    var isUnused = new AtomicBoolean(mayBe);
+                    return pages(entity, 1, mayBe ? tombstone - 1 : 0, outcomes -> {
+                                if (!outcomes.isEmpty()) isUnused.set(false);
+                                return DONE;
+                            })
+                            .thenApply(done -> isUnused.get());
+                });
     }
 
     private CompletableFuture<List<String>> consumersOf(String entityType) {
@@ -124,9 +129,11 @@ final class Purge {
 
     /** Returns an event without content in place of a damaged one, which must not prevent a deletion. */
     private CompletableFuture<List<Logs.Entry>> readable(String name, long from, long to) {
-        return store.read(name, from, to, PAGE).exceptionallyCompose(failure -> Failures.cause(failure) instanceof Logs.Damaged damaged
-                ? CompletableFuture.completedFuture(List.of(new Logs.Entry(name, Math.max(from, damaged.revision()), EventRecord.getDefaultInstance())))
-                : CompletableFuture.failedFuture(failure));
+        return store.read(name, from, to, PAGE)
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof Logs.Damaged damaged
+                        ? CompletableFuture.completedFuture(List.of(new Logs.Entry(
+                                name, Math.max(from, damaged.revision()), EventRecord.getDefaultInstance())))
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private boolean isKept(Logs.Entry entry) {

@@ -6,7 +6,6 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.outcomes.OutcomeLog;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -28,7 +27,8 @@ public final class Purger<E extends Message> extends EventConsumer<E> {
     }
 
     /** Returns whether the owner of an entity with a stored tombstone can remove its events at once, because no consumer has to do with it. */
-    public static CompletableFuture<Boolean> isUnused(DeliveryStore store, String entityType, String entity, long tombstone) {
+    public static CompletableFuture<Boolean> isUnused(
+            DeliveryStore store, String entityType, String entity, long tombstone) {
         return new Purge(store, entityType, entity, tombstone).isUnused();
     }
 

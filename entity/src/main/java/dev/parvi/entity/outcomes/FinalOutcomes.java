@@ -227,10 +227,12 @@ final class FinalOutcomes<P> {
          */
         CompletableFuture<Optional<OutcomeLog>> store() {
             var revision = before.revision();
-            // An intent that can never be completed would stay open. The next attempts of several commands hardly share a round again.
+            // An intent that can never be completed would stay open. The next attempts of several commands hardly share
+            // a round again.
             var tooLarge = "the command has more events than the store accepts in one append";
             if (!intent.isEmpty() && !owner.logs().fits(intent))
-                return CompletableFuture.failedFuture(decided == 1 ? Rejection.of(Rejection.Code.ENTITY_FAILED, tooLarge) : new NotServing(tooLarge));
+                return CompletableFuture.failedFuture(
+                        decided == 1 ? Rejection.of(Rejection.Code.ENTITY_FAILED, tooLarge) : new NotServing(tooLarge));
             var head = outcomes.isEmpty() && read.last().getRevision() <= revision
                     ? CompletableFuture.completedFuture(revision)
                     : owner.logs().head(owner.entity());

@@ -133,7 +133,8 @@ public final class Export {
             var at = cursor;
             var page = Retry.get(() -> store.entities(".", at, PAGE));
             workers.forEach(page.entities(), extent -> {
-                if (isLog(extent.entity()) && subjectOf(extent.entity()).startsWith(prefix)) new History(extent, out).write();
+                if (isLog(extent.entity()) && subjectOf(extent.entity()).startsWith(prefix))
+                    new History(extent, out).write();
             });
             cursor = page.next();
         } while (!cursor.isEmpty());

@@ -116,7 +116,8 @@ class DifferingDeliveryTest {
         };
         node.reactions.put("s/1", both);
 
-        assertThat(node.add("s", 1).start().resolve("s", Resolution.FORCE).total("a")).isEqualTo(71);
+        assertThat(node.add("s", 1).start().resolve("s", Resolution.FORCE).total("a"))
+                .isEqualTo(71);
     }
 
     private void refundFails() {

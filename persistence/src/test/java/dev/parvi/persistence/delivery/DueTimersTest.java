@@ -230,7 +230,12 @@ class DueTimersTest {
     @Test
     void entities_that_fail_after_a_reset_do_not_stop_the_commands_of_others() {
         for (var n = 0; n < 5_000; n++)
-            node.add("s" + n, 1).add("s" + n, 1).reactions.put("s" + n + "/1", context -> send(context.at(context.time().plusSeconds(20)), "b", "Add", 1));
+            node.add("s" + n, 1)
+                    .add("s" + n, 1)
+                    .reactions
+                    .put(
+                            "s" + n + "/1",
+                            context -> send(context.at(context.time().plusSeconds(20)), "b", "Add", 1));
         schedule(30).start();
         for (var n = 0; n < 5_000; n++) node.reactions.put("s" + n + "/1", VirtualNode::fail);
 

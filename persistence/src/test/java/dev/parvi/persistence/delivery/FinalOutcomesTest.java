@@ -158,7 +158,10 @@ class FinalOutcomesTest {
     @Test
     void commands_of_one_round_are_decided_in_their_order() {
         var copy = new LedgerCopy(node.store, "a");
-        var answers = List.of(copy.enqueue(ofConsumer("Add", 1, "1")), copy.enqueue(ofConsumer("Take", 50, "2")), copy.enqueue(ofConsumer("Add", 100, "3")));
+        var answers = List.of(
+                copy.enqueue(ofConsumer("Add", 1, "1")),
+                copy.enqueue(ofConsumer("Take", 50, "2")),
+                copy.enqueue(ofConsumer("Add", 100, "3")));
         copy.settle();
 
         assertThat(answers.get(1).join()).isInstanceOf(Rejection.class);

@@ -5,18 +5,18 @@ import static dev.parvi.entity.LedgerCommands.deletion;
 import static dev.parvi.persistence.delivery.VirtualNode.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.entity.Origin;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandOutcome.Completed;
 import dev.parvi.entity.Ledger;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Origin;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
+import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.Positions.Resolution;
 import dev.parvi.entity.delivery.Purger;
 import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.protobuf.OutcomeEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,9 +135,12 @@ class PurgeTest {
         node.reactions.put("s/1", context -> send(context, "a", "Add", 70));
         node.add("other", 1).start().add("s", 1).ask(deletion("s", ""));
         // As on Cassandra, only a first pass reads the latest events.
-        node.faults.put("feed", arguments -> arguments[2].equals("")
-                ? null
-                : CompletableFuture.completedFuture(new DeliveryStore.Page(List.of(), List.of(), (String) arguments[2], true, 0)));
+        node.faults.put(
+                "feed",
+                arguments -> arguments[2].equals("")
+                        ? null
+                        : CompletableFuture.completedFuture(
+                                new DeliveryStore.Page(List.of(), List.of(), (String) arguments[2], true, 0)));
         node.start(purger()).pass(5).faults.clear();
 
         assertThat(node.pass(20).total("a")).isEqualTo(70);
@@ -156,9 +159,11 @@ class PurgeTest {
     @Test
     void a_damaged_event_does_not_prevent_a_purge() {
         node.add("a", 1).add("a", 1).start().pass(1).ask(deletion("a", ""));
-        node.faults.put("read", arguments -> arguments[0].equals("ledger/a") && arguments[1].equals(1L)
-                ? CompletableFuture.failedFuture(new DamagedRecord("journal", "ledger/a", 1, "is damaged"))
-                : null);
+        node.faults.put(
+                "read",
+                arguments -> arguments[0].equals("ledger/a") && arguments[1].equals(1L)
+                        ? CompletableFuture.failedFuture(new DamagedRecord("journal", "ledger/a", 1, "is damaged"))
+                        : null);
         node.start(purger()).pass(12);
 
         assertThat(history("ledger/a")).hasSize(1);

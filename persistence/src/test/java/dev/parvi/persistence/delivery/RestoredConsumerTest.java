@@ -5,7 +5,6 @@ import static dev.parvi.persistence.delivery.VirtualNode.CONSUMER;
 import static dev.parvi.persistence.delivery.VirtualNode.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.Positions;
@@ -16,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,9 +101,11 @@ class RestoredConsumerTest {
         var isSent = new AtomicBoolean();
         var file = new ByteArrayOutputStream();
         new Export(source.events, "", (totals, share) -> {
-            if (!isSent.getAndSet(true)) source.add("s", 1).start();
-        }).to(file);
-        new Import(target.events, "", (totals, share) -> {}).from("export", new ByteArrayInputStream(file.toByteArray()), 0);
+                    if (!isSent.getAndSet(true)) source.add("s", 1).start();
+                })
+                .to(file);
+        new Import(target.events, "", (totals, share) -> {})
+                .from("export", new ByteArrayInputStream(file.toByteArray()), 0);
         target.reactions.putAll(source.reactions);
 
         assertThat(target.add("a", 100).start().reset(false).received).containsExactly("s/1");

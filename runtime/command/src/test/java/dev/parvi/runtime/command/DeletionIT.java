@@ -89,7 +89,9 @@ class DeletionIT {
                     .doesNotContain("added");
             assertThat(node.ask("/counter/once/commands/failing").statusCode()).isEqualTo(404);
             assertThat(node.ask("/counter/events").body()).contains("added");
-assertThat(node.management("POST", "/consumers/skip/.purge-counter/counter/once?revision=2").statusCode()).isEqualTo(400);
+            assertThat(node.management("POST", "/consumers/skip/.purge-counter/counter/once?revision=2")
+                            .statusCode())
+                    .isEqualTo(400);
             assertThat(parvi("consumers", ".purge-counter", "--force", "counter/once", "--node", node.management()))
                     .isZero();
             await().atMost(SOON).until(() -> !node.ask("/counter/events").body().contains("added"));
