@@ -5,7 +5,6 @@ import dev.parvi.persistence.EventStore.AppendResult;
 import dev.parvi.persistence.EventStore.Fenced;
 import dev.parvi.persistence.EventStore.Stats;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,9 +12,6 @@ import org.slf4j.LoggerFactory;
 /** Counts the operations of a store and logs lost fences. Thread-safe. */
 public final class StoreCounters {
     private static final Logger LOG = LoggerFactory.getLogger(EventStore.class);
-
-    private static final Set<String> SHARED = Set.of(
-            ClusterClaim.ENTITY, EventStore.SCHEMAS, EventStore.RPCS, EventStore.CONSUMER_CATALOG, EventStore.INDEXES);
 
     private final LongAdder commits = new LongAdder();
     private final LongAdder failed = new LongAdder();
@@ -62,9 +58,9 @@ public final class StoreCounters {
     }
 
     private void onFenced(Append append, Fenced lost) {
-        // Nodes that start together also claim their store and record their schemas and indexes at the same time. The
+        // Parvi's own logs have several writers by design: nodes that start together, operators, and purges. The
         // slower ones read what the others have written and continue.
-        if (SHARED.contains(append.entity())) return;
+        if (append.entity().startsWith(".")) return;
         fenced.increment();
         LOG.warn(
                 "fence lost: {} expected revision {} and found {}; another writer has appended events, and nothing was stored for writer {}",

@@ -137,9 +137,7 @@ final class CommandSender implements EntityClient {
                 && cancellations.isEmpty()
                 && scheduled.steps(List.of()).isEmpty()) return true;
         if (!steps.isReady()) return false;
-        if (wasHandled)
-            throw ended(new Withheld(
-                    "the delivery differs from an earlier one: it lacks a scheduled command" + afterErased()));
+        if (wasHandled) throw ended(new Withheld(Withheld.DIFFERS + "it lacks a scheduled command" + afterErased()));
         var added = scheduled.steps(steps.recorded()).stream()
                 .filter(step -> !steps.contains(step))
                 .toList();
@@ -164,7 +162,7 @@ final class CommandSender implements EntityClient {
 
     private RuntimeException differs(String added) {
         var missing = missing();
-        var sentence = "the delivery differs from an earlier one: it has " + added;
+        var sentence = Withheld.DIFFERS + "it has " + added;
         return missing.isEmpty()
                 ? new Withheld(sentence + afterErased())
                 : ended(new Withheld(sentence + " instead of " + describe(missing.get(0))));
@@ -309,11 +307,12 @@ final class CommandSender implements EntityClient {
         }
 
         private void onFailed(Rejection rejection) {
-            if (rejection.code() != Rejection.Code.KEY_REUSED) throw rejection;
+            if (rejection.code() != Rejection.Code.KEY_REUSED)
+                throw Rejection.of(rejection.code(), command.entity() + ": " + rejection.message());
             if (!tried.isEmpty()) tryNextNumber();
             else
-                throw ended(new Withheld("the delivery differs from an earlier one: it has " + describe() + ", but "
-                        + rejection.message()));
+                throw ended(new Withheld(Withheld.DIFFERS + "it has " + describe()
+                        + ", where the earlier one had another rpc or request"));
         }
     }
 }

@@ -16,6 +16,7 @@ final class Lane {
 
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
+    private static final Duration PURGE_PAUSE_MAX = Duration.ofSeconds(30);
     private static final int FAILURE_LENGTH_MAX = 500;
 
     /** The stored time of the next attempt for an event that has not failed. */
@@ -172,14 +173,15 @@ final class Lane {
         isForced = false;
     }
 
-    /** @param neverGivesUp whether attempts continue for longer than a day */
-    void onFailed(Throwable cause, boolean neverGivesUp, Tick now) {
+    /** @param isPurge a purge waits for other consumers, so it is tried more often, and for longer than a day */
+    void onFailed(Throwable cause, boolean isPurge, Tick now) {
         events.clear();
         attempts++;
         var text = cause.toString();
         failure = text.substring(0, Math.min(text.length(), FAILURE_LENGTH_MAX));
-        var retryMillis =
-                now.millis() + RetryPolicy.pause(attempts, PAUSE_MIN, PAUSE_MAX).toMillis();
-        state = new Failed(attempts < ATTEMPTS_MAX || neverGivesUp ? retryMillis : 0);
+        var retryMillis = now.millis()
+                + RetryPolicy.pause(attempts, PAUSE_MIN, isPurge ? PURGE_PAUSE_MAX : PAUSE_MAX)
+                        .toMillis();
+        state = new Failed(attempts < ATTEMPTS_MAX || isPurge ? retryMillis : 0);
     }
 }

@@ -2,6 +2,9 @@ package dev.parvi.entity.delivery;
 
 /** Parvi holds an event on purpose, although no code has failed. An operator can force it. */
 public final class Withheld extends RuntimeException {
+    /** The start of the sentence for a delivery that differs. */
+    public static final String DIFFERS = "the delivery differs from an earlier one: ";
+
     Withheld(String sentence) {
         super(sentence, null, false, false);
     }

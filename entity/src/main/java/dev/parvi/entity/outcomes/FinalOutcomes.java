@@ -169,7 +169,7 @@ final class FinalOutcomes<P> {
             owner.fail(
                     failure != null
                             ? failure
-                            : new NotServing("fence lost: another node has changed " + owner.entity()));
+                            : new NotServing("a purge or another owner has changed " + owner.entity()));
             return;
         }
         log = after.get();

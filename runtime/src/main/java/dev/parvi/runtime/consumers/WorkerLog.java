@@ -72,8 +72,10 @@ record WorkerLog(String consumer, String slices, ConsumerMetrics metrics) implem
         metrics.showStopped(isStopped);
     }
 
+    /** Repeated lines are recognised by their pattern, so it contains the first word, which differs for each kind of warning. */
     @Override
     public void warn(String sentence) {
-        LOG.warn("Consumer {}, slices {}, {}", consumer, slices, sentence);
+        var words = sentence.split(" ", 2);
+        LOG.warn("Consumer {}, slices {}, " + words[0] + " {}", consumer, slices, words[1]);
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.entity.delivery.Withheld;
 import dev.parvi.protobuf.CommandView;
 import dev.parvi.protobuf.CommandView.Stage;
 import dev.parvi.protobuf.ExplanationOrBuilder;
@@ -194,13 +195,25 @@ final class Diagnosis {
                     "consumer-failed",
                     "The consumer " + consumer + " fails to handle " + event + ": "
                             + pending.getHeld().getFailure() + ".",
-                    "The later events wait. Correct the cause, then repeat it: parvi consumers " + consumer
-                            + " --retry " + name() + ". Or leave it out with --skip.");
+                    advice(consumer, pending.getHeld().getFailure()));
         else if (pending.hasWaitingSince() && isLate(pending.getWaitingSince()))
             find(
                     "consumer-behind",
                     "The consumer " + consumer + " has not handled " + event + ".",
-                    "Check its progress with parvi consumers " + consumer + ", and look for its name in the logs.");
+                    "Check whether it is slow or stopped with parvi consumers " + consumer
+                            + ", and look for its name in the logs.");
+    }
+
+    private String advice(String consumer, String failure) {
+        var command = "parvi consumers " + consumer;
+        if (consumer.startsWith("."))
+            return "Its data stays until that consumer has continued. To purge it now, and never deliver what is left: "
+                    + command + " --force " + name() + ".";
+        if (failure.startsWith(Withheld.DIFFERS))
+            return "The later events wait. Restore the earlier code, or send the new commands in addition to the earlier ones: "
+                    + command + " --force " + name() + ". Or send nothing more with --skip.";
+        return "The later events wait. Correct the cause, then repeat it: " + command + " --retry " + name()
+                + ". Or leave it out with --skip.";
     }
 
     private void check(ScheduledCommand command) {
@@ -210,8 +223,9 @@ final class Diagnosis {
                     "The command " + command.getMethod() + " to " + command.getEntity() + ", which "
                             + command.getConsumer() + " has scheduled for " + Timestamps.toString(command.getTime())
                             + ", has no outcome.",
-                    "It is repeated. Look at its receiver with parvi explain " + command.getEntity()
-                            + ", and at the consumer with parvi consumers " + command.getConsumer() + ".");
+                    "It waits for the earlier events, and is repeated until it has one. Look at its receiver with parvi explain "
+                            + command.getEntity() + ", and at the consumer with parvi consumers "
+                            + command.getConsumer() + ".");
     }
 
     private static boolean isLate(Timestamp time) {

@@ -102,7 +102,7 @@ final class EntityCopy implements Owner<EntityCopy.Pending>, CommandPipeline.Arc
     private void onStored(long revision) {
         stored = revision;
         if (pipeline.isDeleted() && stored == pipeline.revision())
-            when(Purger.isUnused(node.entityStore(), Disk.typeOf(entity), entity), (isUnused, failure) -> {
+            when(Purger.isUnused(node.entityStore(), Disk.typeOf(entity), entity, revision), (isUnused, failure) -> {
                 if (Boolean.TRUE.equals(isUnused)) when(logs().erase(entity, revision - 1), (done, unremoved) -> {});
             });
         sequencer.onStored(revision);

@@ -38,7 +38,8 @@ public final class ConsumersCommand implements Callable<Integer> {
     private static final String ROW = "%-32s  %-20s  %12s  %6s%n";
     private static final String RISK_OF_FIRST = """
             The consumer continues with the first event.
-            Its own code, such as a mail, runs again. Its commands get their stored outcomes.
+            Its own code, such as a mail, runs again, also for events that were skipped. Its commands get their
+            stored outcomes; those that were never sent take effect now.
             Releases that did not store rejections and replies without events have left no outcome for such
             commands: these are decided again, on today's state, and may take effect now.""";
     private static final String HELD = "  %-40s  %9s  %8s  %-12s  %s%n";
@@ -67,7 +68,7 @@ public final class ConsumersCommand implements Callable<Integer> {
         var answer = node.ask(url, name == null ? "/consumers" : "/consumers/" + ManagementClient.segment(name));
         if (change != null) {
             var changed = change.send(node, url, String.valueOf(name), read(answer));
-            out.println(json ? changed : change.result());
+            out.println(json ? changed : change.result(String.valueOf(name)));
         } else if (json) out.println(answer);
         else print(read(answer), out);
         out.flush();
@@ -111,7 +112,9 @@ public final class ConsumersCommand implements Callable<Integer> {
                 held.getEntity(),
                 TextFormats.count(held.getRevision()),
                 TextFormats.count(held.getAttempts()),
-                held.hasNextAttempt() ? TextFormats.clock(held.getNextAttempt()) : "by --retry",
+                !held.hasNextAttempt()
+                        ? "by --retry"
+                        : held.getNextAttempt().getSeconds() == 0 ? "now" : TextFormats.clock(held.getNextAttempt()),
                 held.getFailure().replaceAll("\\p{Cntrl}+", " "));
     }
 
@@ -164,9 +167,13 @@ public final class ConsumersCommand implements Callable<Integer> {
                     .orElse(1);
         }
 
-        private String result() {
+        private String result(String consumer) {
+            if (force != null && consumer.startsWith("."))
+                return "The data of " + force + " is purged now. Consumers never receive its remaining events.";
             if (reset == null) return "The consumer continues with " + entity() + ".";
-            return reset.equals("end") ? "The consumer continues with the next event." : RISK_OF_FIRST;
+            return reset.equals("end")
+                    ? "The consumer continues with the next event. Earlier events schedule no commands."
+                    : RISK_OF_FIRST;
         }
     }
 }
