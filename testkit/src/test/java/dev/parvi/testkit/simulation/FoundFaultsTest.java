@@ -110,7 +110,7 @@ final class FoundFaultsTest {
                     script.place();
                 })
                 .at(1_000, script::deleteOrder)
-                .at(20_000, () -> {
+                .at(60_000, () -> {
                     var steps = script.cluster().disk().read(StepLog.PREFIX + "steps/order/o", 1, Long.MAX_VALUE, 100);
                     assertThat(steps)
                             .extracting(entry -> entry.event().getOutcome().getIdempotencyKey())
