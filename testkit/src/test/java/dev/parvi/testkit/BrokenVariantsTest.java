@@ -32,7 +32,7 @@ final class BrokenVariantsTest {
 
     @Test
     void intents_are_not_stored() {
-        assertFound("has another outcome too", store -> new ForwardingStore(store) {
+        UnaryOperator<DeliveryStore> broken = store -> new ForwardingStore(store) {
             @Override
             public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
                 var isIntent = log.startsWith(OutcomeLog.PREFIX)
@@ -42,7 +42,8 @@ final class BrokenVariantsTest {
                                 > 0;
                 return isIntent ? completedFuture(true) : super.append(log, expectedHead, events);
             }
-        });
+        };
+        assertFound("has another outcome too", SimulationTest.shop().clients(Shop::compete).stores(broken, broken));
     }
 
     @Test

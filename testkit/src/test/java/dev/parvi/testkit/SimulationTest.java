@@ -30,6 +30,11 @@ final class SimulationTest {
     }
 
     @Test
+    void the_guarantees_hold_for_commands_that_compete() {
+        shop().clients(Shop::compete).run(SEEDS / 5);
+    }
+
+    @Test
     void a_seed_repeats_exactly() {
         for (var seed = 1; seed <= 30; seed++)
             assertThat(shop().repeat(seed)).isEqualTo(shop().repeat(seed)).isNotEqualTo(shop().repeat(seed + 1));

@@ -71,6 +71,15 @@ public final class Shop {
         }
     }
 
+    /** An action that keeps one wallet at the limit, so that more seeds have owners that decide a charge differently. */
+    public static void compete(EntityClient client, RandomGenerator random) {
+        for (var n = 0; n < 3; n++) {
+            var payment = Payment.newBuilder().setFrom("a").setTo("b").setAmount(10).build();
+            OrderClient.of(client).place("o" + random.nextInt(50), payment);
+        }
+        WalletClient.of(client).credit("a", money("", "", 10));
+    }
+
     /** Money is conserved, and each order ends and knows its result. If an operator has stepped in, still no command is executed twice. */
     private static void check(Simulation.World world) {
         var charged = new HashMap<String, Long>();
