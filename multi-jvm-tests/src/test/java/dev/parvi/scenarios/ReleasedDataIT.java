@@ -96,7 +96,7 @@ class ReleasedDataIT {
         assertThat(differences(node, row -> !row.has(AFTER_TIMER))).isEmpty();
         for (var consumer : api.consumers()) {
             var name = consumer.get("name").asText();
-            api.reset(name, position.apply(name));
+            if (!consumer.path("stopped").asText().isEmpty()) api.reset(name, position.apply(name));
         }
         requireWorking(node);
     }

@@ -43,7 +43,9 @@ final class BrokenVariantsTest {
                 return isIntent ? completedFuture(true) : super.append(log, expectedHead, events);
             }
         };
-        assertFound("has another outcome too", SimulationTest.shop().clients(Shop::compete).stores(broken, broken));
+        assertFound(
+                "has another outcome too",
+                SimulationTest.shop().clients(Shop::compete).stores(broken, broken));
     }
 
     @Test

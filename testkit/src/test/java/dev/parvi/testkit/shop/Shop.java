@@ -74,7 +74,8 @@ public final class Shop {
     /** An action that keeps one wallet at the limit, so that more seeds have owners that decide a charge differently. */
     public static void compete(EntityClient client, RandomGenerator random) {
         for (var n = 0; n < 3; n++) {
-            var payment = Payment.newBuilder().setFrom("a").setTo("b").setAmount(10).build();
+            var payment =
+                    Payment.newBuilder().setFrom("a").setTo("b").setAmount(10).build();
             OrderClient.of(client).place("o" + random.nextInt(50), payment);
         }
         WalletClient.of(client).credit("a", money("", "", 10));

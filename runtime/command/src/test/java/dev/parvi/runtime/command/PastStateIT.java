@@ -1,11 +1,13 @@
 package dev.parvi.runtime.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.parvi.runtime.ChildJvm;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +103,10 @@ final class PastStateIT {
     }
 
     @Test
-    void a_deleted_entity_has_no_history() {
+    void a_deleted_entity_has_no_history_after_its_purge() {
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> node.management("GET", "/state/counter/gone?at=1").statusCode() != 200);
+
         assertThat(parvi(USAGE, "gone", "--at", "1")).isEmpty();
         assertThat(parvi(USAGE, "gone", "--at", "2001-01-01T00:00:00Z")).isEmpty();
         assertThat(parvi(OK, "gone", "--at", "3"))
