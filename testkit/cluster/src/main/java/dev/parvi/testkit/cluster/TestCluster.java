@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +32,7 @@ public final class TestCluster implements AutoCloseable {
     private static final int LINES_SHOWN = 200;
 
     private final Path folder;
-    private final List<String> more;
+    private final NodeArguments arguments;
     private final LoopbackNetwork loopback = LoopbackNetwork.create();
     private final @Nullable OneJvm oneJvm;
     private final NodeNetwork network;
@@ -42,10 +41,6 @@ public final class TestCluster implements AutoCloseable {
     private final @Nullable StoreServer store;
     private final @Nullable DiskMount disk;
     private final @Nullable NodeClocks clocks;
-    private final Map<String, String> changed = new TreeMap<>();
-    /** The nodes that have not been started since the last change of settings. */
-    private final Set<String> outdated = new HashSet<>();
-
     private volatile Map<String, TestNode> nodes = Map.of();
 
     private TestCluster(
@@ -53,7 +48,7 @@ public final class TestCluster implements AutoCloseable {
         this.folder = folder;
         this.oneJvm = oneJvm;
         this.network = oneJvm == null ? loopback : oneJvm.network();
-        this.more = List.copyOf(more);
+        this.arguments = new NodeArguments(more);
         this.store = store;
         this.disk = needs.contains(Needs.DISK) ? DiskMount.on(dataIn(folder)) : null;
         this.clocks = needs.contains(Needs.CLOCK) ? new NodeClocks(folder) : null;
@@ -150,31 +145,16 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private TestNode start(String name) {
-        outdated.remove(name);
-        if (oneJvm != null) return oneJvm.start(name, arguments());
+        if (oneJvm != null) return oneJvm.start(name, arguments.forStartOf(name));
         var data = disk == null ? folder : disk.folder();
         var environment = clocks == null ? Map.<String, String>of() : clocks.environmentOf(name);
-        return ProcessNode.start(ProcessNode.SMALL_JVM, environment, data, folder, arguments(name));
+        return ProcessNode.start(
+                ProcessNode.SMALL_JVM, environment, data, folder, arguments.forStartOf(name, loopback.hostOf(name)));
     }
 
     /** Returns the folder for the data of nodes with their own disk. It exists until the cluster is closed. */
     public static Path dataIn(Path folder) {
         return folder.resolve("disk");
-    }
-
-    private List<String> arguments() {
-        var arguments = new ArrayList<>(more);
-        arguments.addAll(StoreTables.arguments(changed));
-        return arguments;
-    }
-
-    private List<String> arguments(String name) {
-        var arguments = arguments();
-        arguments.addAll(List.of("--set", "parvi.node.name=" + name));
-        var host = loopback.hostOf(name);
-        arguments.addAll(List.of("--set", "parvi.node.host=" + host));
-        arguments.addAll(List.of("--set", "pekko.remote.artery.advanced.tcp.outbound-client-hostname=" + host));
-        return arguments;
     }
 
     /** Returns the node of this name in its latest run. */
@@ -226,8 +206,7 @@ public final class TestCluster implements AutoCloseable {
      */
     public void set(Map<String, String> settings) {
         note("set " + new TreeMap<>(settings));
-        changed.putAll(settings);
-        outdated.addAll(nodes.keySet());
+        arguments.set(settings, nodes.keySet());
     }
 
     /** Adds a line to the time line. */
@@ -298,7 +277,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private TestNode startAgain(String name) {
-        if (!outdated.contains(name)) return node(name).restart();
+        if (!arguments.haveChangedFor(name)) return node(name).restart();
         node(name).kill();
         return start(name);
     }
@@ -409,19 +388,5 @@ public final class TestCluster implements AutoCloseable {
     @Override
     public String toString() {
         return "cluster of " + String.join(", ", nodes.keySet());
-    }
-
-    /** Carries the time line as a suppressed exception. */
-    private static final class TimeLineOfFailure extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        TimeLineOfFailure(String text) {
-            super(text, null, false, false);
-        }
-
-        @Override
-        public String toString() {
-            return String.valueOf(getMessage());
-        }
     }
 }
