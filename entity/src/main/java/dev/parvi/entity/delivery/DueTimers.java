@@ -176,7 +176,7 @@ final class DueTimers {
         for (var timer : timers) {
             var name = new Name(timer.entity(), timer.name());
             var known = due.get(name);
-            if (timer.timeMillis() > now.millis() && isUnknown(timer.entity())) unseen.add(timer.entity());
+            if (timer.timeMillis() > now.millis() && needsLook(timer.entity())) unseen.add(timer.entity());
             if (timer.timeMillis() > now.millis()) nextMillis = Math.min(nextMillis, timer.timeMillis());
             else if (isChanging(timer) || Name.isIn(changed, timer) || known != null && !known.timer.equals(timer))
                 nextMillis = Math.min(nextMillis, now.millis() + RETRY_MIN.toMillis());
@@ -186,7 +186,7 @@ final class DueTimers {
             nextMillis = Math.min(nextMillis, timers.get(timers.size() - 1).timeMillis());
     }
 
-    private boolean isUnknown(String entity) {
+    private boolean needsLook(String entity) {
         return lanes.handledRevision(entity) == 0 && !seen.containsKey(entity) && seen.size() < SEEN_MAX;
     }
 
