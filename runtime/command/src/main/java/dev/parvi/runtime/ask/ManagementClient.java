@@ -35,8 +35,13 @@ final class ManagementClient {
     private static final Duration LIFE_SIGN_MAX = Duration.ofSeconds(2);
     private static final int OK = 200;
     /** Problem codes for mistakes of the user. All others are errors of the node. */
-    private static final Set<String> USER_ERRORS =
-            Set.of("invalid-entity", "unknown-entity-type", "unknown-consumer", "not-held", "invalid-position");
+    private static final Set<String> USER_ERRORS = Set.of(
+            "invalid-entity",
+            "unknown-entity-type",
+            "unknown-consumer",
+            "not-held",
+            "invalid-position",
+            "purge-not-skipped");
 
     @Option(
             names = "--node",

@@ -92,6 +92,8 @@ class DeletionIT {
             assertThat(node.management("POST", "/consumers/skip/.purge-counter/counter/once?revision=2")
                             .statusCode())
                     .isEqualTo(400);
+            assertThat(parvi("consumers", ".purge-counter", "--reset", "end", "--node", node.management()))
+                    .isEqualTo(2);
             assertThat(parvi("consumers", ".purge-counter", "--force", "counter/once", "--node", node.management()))
                     .isZero();
             await().atMost(SOON).until(() -> !node.ask("/counter/events").body().contains("added"));
