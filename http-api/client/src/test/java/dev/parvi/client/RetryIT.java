@@ -15,6 +15,9 @@ import dev.parvi.client.bank.AccountHttpClient;
 import dev.parvi.client.bank.Balance;
 import dev.parvi.client.bank.DepositRequest;
 import dev.parvi.client.bank.GetRequest;
+import dev.parvi.entity.LedgerCommands;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.outcomes.RetryPolicy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -35,6 +39,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
@@ -205,6 +210,21 @@ final class RetryIT {
                 assertThat(unknown.key()).isEqualTo(deposit.key());
                 assertThat(unknown.problem().code()).isEqualTo("failed-precondition");
             });
+        }
+    }
+
+    /** The client cannot depend on the policy of nodes. It is more careful in one case: a deletion also removes the outcome of the earlier attempt. */
+    @ParameterizedTest
+    @Execution(ExecutionMode.SAME_THREAD)
+    @EnumSource(value = Rejection.Code.class, mode = EnumSource.Mode.EXCLUDE, names = "UNIMPLEMENTED")
+    void a_rejection_after_an_unknown_outcome_is_judged_as_by_a_node(Rejection.Code code) {
+        var name = code.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        var isUnknown = code == Rejection.Code.DELETED
+                || RetryPolicy.mayBeOvertaken(LedgerCommands.deletion("a", "k"), Rejection.of(code, "no"));
+        try (var server = HostileServer.playing(UNKNOWN, problem(409, name, false));
+                var parvi = ParviClient.connect(server.url())) {
+            assertThatThrownBy(AccountHttpClient.of(parvi, "alice").deposit(DEPOSIT)::send)
+                    .isInstanceOf(isUnknown ? OutcomeUnknownException.class : RejectedException.class);
         }
     }
 
