@@ -85,11 +85,12 @@
         </configuration>
         <executions>
           <execution>
-            <!-- Lists the entities in META-INF/services. -->
+            <!-- Lists entities and consumers in META-INF/services, and consumers in the lock files. -->
             <id>default-compile</id>
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>-Aparvi.services</arg>
+                <arg>-Aparvi.lock=${basedir}/src/main/protobuf</arg>
               </compilerArgs>
             </configuration>
           </execution>

@@ -1,8 +1,8 @@
 package dev.parvi.entity;
 
 import com.google.protobuf.Message;
+import dev.parvi.protobuf.ConsumerNames;
 import dev.parvi.protobuf.Tombstone;
-import java.util.Locale;
 
 /**
  * The base class of all generated consumer classes. A consumer receives each stored event of one entity type, in order for each entity, and
@@ -24,10 +24,7 @@ public abstract class EventConsumer<E extends Message> {
      * consumer with a new name starts from the beginning, so return the old name after you rename the class.
      */
     public String name() {
-        return getClass()
-                .getSimpleName()
-                .replaceAll("(?<=[a-z0-9])(?=[A-Z])", "-")
-                .toLowerCase(Locale.ROOT);
+        return ConsumerNames.ofClass(getClass().getSimpleName());
     }
 
     /** Returns whether a new consumer also receives the events that were stored before it started for the first time. */

@@ -29,8 +29,10 @@ final class ConsumerWriter {
                 "",
                 "Receives the events of entities of the type {@code " + entity.typeName()
                         + "}. Override the methods of the events that matter.");
-        java.line("@" + java.name("javax.annotation.processing", "Generated") + "(\"" + EntityGenerator.class.getName()
-                + "\")");
+        var file = entity.service().getFile().getName();
+        // The compiler finds the lock file of a consumer by this comment.
+        java.line("@" + java.name("javax.annotation.processing", "Generated") + "(value = \""
+                + EntityGenerator.class.getName() + "\", comments = " + JavaSource.literal(file) + ")");
         java.open("public abstract class " + entity.consumerClass() + " extends "
                 + java.name(ENTITY_PACKAGE, "EventConsumer") + "<" + event + ">");
         java.line("@" + java.name("java.lang", "Override"));
@@ -40,7 +42,7 @@ final class ConsumerWriter {
         entity.cases().getFields().forEach(this::writeEvent);
         writeAccept();
         java.close();
-        return java.toFile(entity.service().getFile().getName());
+        return java.toFile(file);
     }
 
     private void writeEvent(FieldDescriptor field) {

@@ -3,8 +3,6 @@ package dev.parvi.protobuf;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
-import com.google.protobuf.MessageOrBuilder;
-import com.google.protobuf.TextFormat;
 import dev.parvi.protobuf.Mistake.Place;
 import dev.parvi.protobuf.schema.EventSchemas;
 import dev.parvi.protobuf.schema.SchemaChange;
@@ -21,15 +19,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The file {@code item.proto.lock} beside {@code item.proto}: the events, requests and replies as released, in protobuf's text format with one field a line. An
+ * The file {@code item.proto.lock} beside {@code item.proto}: the events, requests and replies as released. An
  * author creates it empty; from then on, the build adds what is new and rejects what stored data would not survive.
  */
 final class SchemaLock {
-    private static final String HEADER = """
-            # The events and commands of this .proto file as released. Each build adds what is new, and fails if stored data would be misread. Commit this file.
-            # A field that no release has had may be deleted from it.
-            """;
-
     private final ProtoFiles files;
     private final Path folder;
     private final Sources sources = new Sources();
@@ -55,7 +48,7 @@ final class SchemaLock {
             var lock = folder.resolve(file.getName() + ".lock");
             if (!Files.exists(lock)) continue;
             var before = Files.readString(lock);
-            var after = toText(merge(file, lock, before, entities));
+            var after = LockText.of(merge(file, lock, before, entities));
             if (!after.equals(before)) updated.put(lock, after);
         }
         if (mistakes.isEmpty()) for (var file : updated.entrySet()) Files.writeString(file.getKey(), file.getValue());
@@ -63,7 +56,7 @@ final class SchemaLock {
     }
 
     private LockFile merge(FileDescriptor file, Path lock, String text, List<EntityModel> entities) {
-        var locked = parse(lock, text);
+        var locked = LockText.parse(lock, text);
         var own = entities.stream()
                 .filter(entity -> entity.service().getFile().equals(file))
                 .toList();
@@ -71,6 +64,7 @@ final class SchemaLock {
                 .addAllSchemas(merge(StoredData.EVENTS, locked.getSchemasList(), own))
                 .addAllRequests(merge(StoredData.REQUESTS, locked.getRequestsList(), own))
                 .addAllReplies(merge(StoredData.REPLIES, locked.getRepliesList(), own))
+                .addAllConsumers(locked.getConsumersList())
                 .build();
     }
 
@@ -103,14 +97,6 @@ final class SchemaLock {
                         + ", delete it from " + service.getFile().getName() + ".lock"));
     }
 
-    private static LockFile parse(Path lock, String text) {
-        try {
-            return TextFormat.parse(text, LockFile.class);
-        } catch (TextFormat.ParseException unreadable) {
-            throw new IllegalArgumentException(lock + " is not readable: " + unreadable.getMessage(), unreadable);
-        }
-    }
-
     private Place place(SchemaChange change) {
         var message = files.message("", change.type());
         if (message != null) {
@@ -119,39 +105,5 @@ final class SchemaLock {
         }
         EnumDescriptor values = files.enumeration(change.type());
         return sources.of(values, values.findValueByNumber(change.number()));
-    }
-
-    private static String toText(LockFile lock) {
-        return HEADER
-                + toText("schemas", lock.getSchemasList())
-                + toText("requests", lock.getRequestsList())
-                + toText("replies", lock.getRepliesList());
-    }
-
-    private static String toText(String name, List<EventSchema> schemas) {
-        var text = new StringBuilder();
-        for (var schema : schemas) {
-            text.append(name)
-                    .append(" {\n  ")
-                    .append(line(schema.toBuilder().clearTypes()))
-                    .append('\n');
-            for (var type : schema.getTypesList()) {
-                text.append("  types {\n    ")
-                        .append(line(type.toBuilder().clearFields()))
-                        .append('\n');
-                for (var field : type.getFieldsList())
-                    text.append("    fields { ").append(line(field)).append(" }\n");
-                text.append("  }\n");
-            }
-            text.append("}\n");
-        }
-        return text.toString();
-    }
-
-    private static String line(MessageOrBuilder message) {
-        return TextFormat.printer()
-                .emittingSingleLine(true)
-                .printToString(message)
-                .strip();
     }
 }

@@ -193,6 +193,11 @@ final class EntityGeneratorTest {
         assertThat(generateParts(option, "mistakes/good.proto").getError()).isEmpty();
         assertThat(lock).hasContent(released);
 
+        var consumer = "consumers { name: \"mails\" class_name: \"shop.Mails\" }\n";
+        Files.writeString(lock, released + consumer);
+        assertThat(generateParts(option, "mistakes/good.proto").getError()).isEmpty();
+        assertThat(lock).hasContent(released + consumer);
+
         Files.writeString(lock, released.replace("names: \"changed\"", "names: \"created\""));
         assertThat(generateParts(option, "mistakes/good.proto").getError().lines())
                 .containsExactly(

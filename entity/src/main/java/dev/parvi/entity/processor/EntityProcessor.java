@@ -2,12 +2,14 @@ package dev.parvi.entity.processor;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import javax.annotation.processing.AbstractProcessor;
+import javax.annotation.processing.ProcessingEnvironment;
 import javax.annotation.processing.RoundEnvironment;
 import javax.annotation.processing.SupportedAnnotationTypes;
 import javax.annotation.processing.SupportedOptions;
@@ -20,18 +22,30 @@ import javax.lang.model.element.TypeElement;
 import javax.lang.model.type.DeclaredType;
 import javax.lang.model.util.ElementFilter;
 import javax.tools.StandardLocation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the names of all entity and consumer classes to {@code META-INF/services}, where nodes look for them. Does so only with the compiler's
- * option {@code -Aparvi.services}, which {@code parvi-parent} sets for main sources: entities of tests must not be served.
+ * option {@code -Aparvi.services}, which {@code parvi-parent} sets for main sources: entities of tests must not be served. The option {@code
+ * -Aparvi.lock=FOLDER} also compares the consumers with the {@linkplain ConsumerLock lock files} in that folder.
  */
 @SupportedAnnotationTypes("*")
-@SupportedOptions(EntityProcessor.OPTION)
+@SupportedOptions({EntityProcessor.OPTION, EntityProcessor.LOCK_OPTION})
 public final class EntityProcessor extends AbstractProcessor {
     static final String OPTION = "parvi.services";
-    private static final List<String> SERVICES = List.of("dev.parvi.entity.Entity", "dev.parvi.entity.EventConsumer");
+    static final String LOCK_OPTION = "parvi.lock";
+    static final String CONSUMER = "dev.parvi.entity.EventConsumer";
+    private static final List<String> SERVICES = List.of("dev.parvi.entity.Entity", CONSUMER);
 
     private final Map<String, Set<String>> found = new TreeMap<>();
+    private @Nullable ConsumerLock lock;
+
+    @Override
+    public synchronized void init(ProcessingEnvironment compiler) {
+        super.init(compiler);
+        var folder = compiler.getOptions().get(LOCK_OPTION);
+        if (folder != null) lock = new ConsumerLock(compiler, Path.of(folder));
+    }
 
     @Override
     public SourceVersion getSupportedSourceVersion() {
@@ -43,6 +57,7 @@ public final class EntityProcessor extends AbstractProcessor {
         if (!processingEnv.getOptions().containsKey(OPTION)) return false;
         round.getRootElements().forEach(this::collect);
         if (round.processingOver()) found.forEach(this::write);
+        if (round.processingOver() && !round.errorRaised() && lock != null) lock.check();
         return false;
     }
 
@@ -56,6 +71,7 @@ public final class EntityProcessor extends AbstractProcessor {
                                     .getElementUtils()
                                     .getBinaryName(type)
                                     .toString());
+        if (lock != null && canBeLoaded(type) && extendsClass(type, CONSUMER)) lock.add(type);
         ElementFilter.typesIn(type.getEnclosedElements()).forEach(this::collect);
     }
 
