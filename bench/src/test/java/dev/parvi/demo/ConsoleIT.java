@@ -319,7 +319,7 @@ final class ConsoleIT {
                   });
                   const seats = new Map();
                   const look = (addresses, answers, before) => overviewOf({
-                    status: { node: "n-1", address: "a", types: ["account"], members: addresses.map(member) },
+                    status: { node: "n-1", address: "a", types: ["account"], store: {}, members: addresses.map(member) },
                     top: { nodes: answers.map((each) => each.top), entities: [], types: [] },
                     shards: { shards: 3, nodes: answers.map((each) => each.shards) },
                   }, seats, before);

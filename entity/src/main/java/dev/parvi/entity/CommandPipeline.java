@@ -437,7 +437,12 @@ public final class CommandPipeline<S extends Message, E extends Message> {
             return find(persistenceId, idempotencyKey);
         }
 
-        /** Returns the revision of the last stored event, 0 if there is none. Fails if the store is not available. */
+        /**
+         * Returns the revision of the last stored event, 0 if there is none. Fails if the store is not available.
+         *
+         * @deprecated entities no longer call it; {@code EventStore.head} returns the same
+         */
+        @Deprecated
         default CompletableFuture<Long> head(String persistenceId) {
             return CompletableFuture.failedFuture(new NotServing("this archive does not know revisions"));
         }

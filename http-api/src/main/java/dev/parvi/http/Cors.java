@@ -15,10 +15,10 @@ import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
 final class Cors {
     /** The request headers that are always allowed, even if the preflight request does not name them. */
     private static final String SENT = "Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match,"
-            + " Last-Event-ID, Request-Timeout, traceparent, tracestate";
+            + " Last-Event-ID, Min-Revision, Request-Timeout, traceparent, tracestate";
     /** The response headers that a page could not read otherwise. */
     private static final String SHOWN =
-            "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Retry-After, Unreadable-Fields";
+            "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Possibly-Outdated, Retry-After, Unreadable-Fields";
 
     private static final HttpHeader VARY = new RawHeader("Vary", "Origin");
     private static final HttpHeader EXPOSE = new RawHeader("Access-Control-Expose-Headers", SHOWN);

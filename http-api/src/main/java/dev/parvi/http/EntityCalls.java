@@ -6,15 +6,18 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.UnknownEnumValue;
+import dev.parvi.http.streams.EntityHistory;
 import dev.parvi.traces.RequestSpan;
 import java.time.Instant;
 import java.util.function.Function;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
 
 /** Processes commands and queries, from the headers of the request to the response. */
 final class EntityCalls {
     private final EntityClient client;
+    private final EntityHistory history;
     private final RequestMessages messages;
     private final BodyReader bodies;
     private final HttpSettings settings;
@@ -26,6 +29,7 @@ final class EntityCalls {
 
     EntityCalls(
             EntityClient client,
+            EntityHistory history,
             RequestMessages messages,
             BodyReader bodies,
             HttpSettings settings,
@@ -34,6 +38,7 @@ final class EntityCalls {
             AdmissionFilter admissionFilter,
             Callers callers) {
         this.client = client;
+        this.history = history;
         this.messages = messages;
         this.bodies = bodies;
         this.settings = settings;
@@ -104,6 +109,7 @@ final class EntityCalls {
         private final long startedNanos = inFlight.nanoTime();
         private BodyFormat format = BodyFormat.JSON;
         private String key = "";
+        private @Nullable MinRevisionQuery lenient;
 
         Exchange(Target target, RequestHead head, boolean isRead, PendingAnswer pending) {
             this.target = target;
@@ -131,6 +137,7 @@ final class EntityCalls {
         void ask(Message request, Function<CommandOutcome.Completed, HttpResponse> shown) {
             var method = target.route().method();
             requireNoneMatchOnQuery();
+            var sender = sender();
             callers.requireAccess(target.access(), target.id(), request, pending);
             if (settings.isClosed()) admissionFilter.requireRate(target);
             if (!method.isQuery()) key = head.key().isEmpty() ? keys.next() : head.key();
@@ -152,7 +159,7 @@ final class EntityCalls {
                     pending,
                     head.timeout(),
                     permit -> new RetryingAsk(
-                                    client,
+                                    sender,
                                     command,
                                     inFlight,
                                     settings.waiting(),
@@ -160,6 +167,15 @@ final class EntityCalls {
                                     permit::waits,
                                     outcome -> answer(outcome, request, shown))
                             .start());
+        }
+
+        private EntityClient sender() {
+            if (head.minRevision() == RequestHead.CURRENT) return client;
+            if (!target.route().method().isQuery())
+                throw Refusal.ofField(
+                        ProblemKind.INVALID_HEADER, "Min-Revision", "is for queries; a command takes If-Match");
+            lenient = new MinRevisionQuery(history, client, head.minRevision());
+            return lenient;
         }
 
         private void requireNoneMatchOnQuery() {
@@ -172,14 +188,15 @@ final class EntityCalls {
                 CommandOutcome outcome, Message request, Function<CommandOutcome.Completed, HttpResponse> shown) {
             pending.isCountedAs(word(outcome));
             try {
-                pending.give(outcome.<HttpResponse>fold(
+                var response = outcome.<HttpResponse>fold(
                         shown,
                         rejection -> rejected(rejection, request),
                         notServing -> Answers.notServing(notServing, key),
                         unknown -> Answers.unknown(
                                 unknown,
                                 key,
-                                RequestPath.ofOutcome(target.route().type(), target.id(), key))));
+                                RequestPath.ofOutcome(target.route().type(), target.id(), key)));
+                pending.give(lenient == null ? response : lenient.marked(response));
             } catch (RuntimeException | Error failure) {
                 pending.fail(failure);
             }

@@ -76,7 +76,8 @@ public final class HttpApiServer {
         var rules = Rules.of(requestsOf(types), settings.limits().ruleElementsMax());
         var messages = new RequestMessages(codecs, rules, settings.limits());
         var callers = new Callers(signIn, settings, system.dispatcher());
-        var calls = new EntityCalls(client, messages, bodies, settings, answers, inFlight, admissionFilter, callers);
+        var calls = new EntityCalls(
+                client, history, messages, bodies, settings, answers, inFlight, admissionFilter, callers);
         var listReplies = new ListReplies(system, client, messages, settings, answers, inFlight, callers);
         var lookups = new Lookups(history, streams, calls, listReplies, settings, answers, admissionFilter, callers);
         var handler = new RequestHandler(routes, pages, lookups, calls, bodies, settings, admissionFilter, callers);

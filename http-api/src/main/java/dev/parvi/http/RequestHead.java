@@ -4,6 +4,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.http.json.Text;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.scaladsl.model.HttpHeader;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
@@ -14,6 +15,7 @@ import scala.collection.immutable.Seq;
  *
  * @param key the idempotency key, or empty
  * @param expectedRevision the revision in If-Match, or {@link EntityCommand#ANY_REVISION}
+ * @param minRevision the revision in Min-Revision, or {@link #CURRENT}
  * @param ifNoneMatch the header as sent, or empty
  * @param timeout how long the client waits
  * @param trace a valid traceparent, or empty
@@ -23,13 +25,18 @@ import scala.collection.immutable.Seq;
 record RequestHead(
         String key,
         long expectedRevision,
+        long minRevision,
         String ifNoneMatch,
         Duration timeout,
         String trace,
         String accept,
         String lastEventId) {
+    /** The client accepts no outdated reply. */
+    static final long CURRENT = -1;
+
     private static final long NANOS = 1_000_000_000L;
     private static final int REVISION_DIGITS_MAX = 18;
+    private static final Pattern MIN_REVISION = Pattern.compile("(?:W/(?=\"))?(\"?)(\\d{1,18})\\1");
     private static final int TRACE_LENGTH = 55;
     private static final int PRINCIPAL_LENGTH_MAX = 256;
 
@@ -142,6 +149,13 @@ record RequestHead(
         return revision;
     }
 
+    /** Parses a number, or an entity tag as it was received. */
+    private static long minRevision(String sent) {
+        var tag = MIN_REVISION.matcher(sent);
+        if (!tag.matches()) throw invalid("Min-Revision", "expected a revision, such as 12, or 0 for any");
+        return Long.parseLong(tag.group(2));
+    }
+
     private static Refusal badRevision() {
         return invalid("If-Match", "expected one revision in quotes, such as \"12\", or *");
     }
@@ -242,6 +256,7 @@ record RequestHead(
         private final HttpSettings settings;
         private String key = "";
         private String ifMatch = "";
+        private String minRevision = "";
         private String ifNoneMatch = "";
         private String requestTimeout = "";
         private String principal = "";
@@ -258,6 +273,7 @@ record RequestHead(
             switch (header.lowercaseName()) {
                 case "idempotency-key" -> key = single(header, key);
                 case "if-match" -> ifMatch = single(header, ifMatch);
+                case "min-revision" -> minRevision = single(header, minRevision);
                 case "if-none-match" -> ifNoneMatch = joined(ifNoneMatch, header.value());
                 case "request-timeout" -> requestTimeout = single(header, requestTimeout);
                 case "traceparent" -> trace = trace(header.value());
@@ -289,6 +305,7 @@ record RequestHead(
             return new RequestHead(
                     key,
                     ifMatch.isEmpty() ? EntityCommand.ANY_REVISION : revision(ifMatch),
+                    minRevision.isEmpty() ? CURRENT : minRevision(minRevision),
                     ifNoneMatch,
                     requestTimeout.isEmpty()
                             ? settings.waiting().requestTimeout()

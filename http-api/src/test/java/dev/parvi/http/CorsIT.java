@@ -66,7 +66,7 @@ class CorsIT {
                 .doesNotContainKey("access-control-allow-credentials");
         assertThat(answer.headers().firstValue("access-control-allow-headers").orElseThrow())
                 .containsIgnoringCase("Content-Type, Idempotency-Key, If-Match, If-None-Match, Last-Event-ID,"
-                        + " Request-Timeout, traceparent");
+                        + " Min-Revision, Request-Timeout, traceparent");
         assertThat(SERVER.entities.attempts()).isEmpty();
     }
 
@@ -111,7 +111,7 @@ class CorsIT {
                     .containsEntry(
                             "access-control-expose-headers",
                             List.of(
-                                    "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Retry-After, Unreadable-Fields"));
+                                    "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Possibly-Outdated, Retry-After, Unreadable-Fields"));
             assertThat(answer.headers().allValues("vary")).contains("Origin");
         }
     }

@@ -76,7 +76,7 @@ class FreezeAndCutScenario {
 
         assertThat(evidence.violations()).isEmpty();
         assertThat(evidence.gone()).isZero();
-        assertThat(evidence.refused()).as("the stale owner tried to write").isPositive();
+        assertThat(evidence.refused()).as("the store stopped the stale owner").isPositive();
     }
 
     @Tag("long")
@@ -88,7 +88,7 @@ class FreezeAndCutScenario {
 
         assertThat(evidence.violations()).isEmpty();
         assertThat(evidence.gone()).isZero();
-        assertThat(evidence.refused()).as("the stale owner tried to write").isPositive();
+        assertThat(evidence.refused()).as("the store stopped the stale owner").isPositive();
     }
 
     /** The control: without fencing, the scenario must produce revisions that were acknowledged twice, or unreadable entities. */
@@ -109,7 +109,8 @@ class FreezeAndCutScenario {
                 tries -> {
                     var stock = new StockJournal(ring(), "stock" + tries);
                     stock.createTables();
-                    return freezeAndCut("the stock journal on Cassandra, three nodes", file(), stock.settings());
+                    return freezeAndCut(
+                            "the stock journal on Cassandra, three nodes", "unfenced:" + file(), stock.settings());
                 },
                 shown -> shown.twice() > 0 && shown.gone() > 0);
 
@@ -150,7 +151,7 @@ class FreezeAndCutScenario {
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
         pause(CALM);
         await().atMost(LEAVES_WITHIN).until(() -> history.size() > ENOUGH);
-        var payers = new OutdatedRejections();
+        var payers = new OutdatedAnswers();
         payers.deposit(cluster.node("B"), 1);
 
         // Frozen inside a transaction, the node would block all writers and be killed before the thaw.
@@ -171,6 +172,7 @@ class FreezeAndCutScenario {
         delayed.follow(cluster.node("B"));
         payers.deposit(cluster.node("B"), 9);
         pause(CALM);
+        payers.read(stale, 10);
         payers.withdraw(stale, 5);
         payers.withdraw(stale, 5);
         var late = driver.burst(stale, 4 * ENTITIES);
@@ -200,7 +202,7 @@ class FreezeAndCutScenario {
         var refused = refusedAtTheStaleOwner();
         System.out.printf(
                 "freeze and cut on %s: %d acknowledged, %d revisions acknowledged twice, %d acknowledged commands gone after a restart,"
-                        + " %d writes of the stale owner refused, %d violations%s%n",
+                        + " %d refusals of the stale owner, %d violations%s%n",
                 what,
                 history.size(),
                 twice,
@@ -215,7 +217,9 @@ class FreezeAndCutScenario {
     /** Reads the number from the node's log, because the node has left by now. */
     private long refusedAtTheStaleOwner() throws IOException {
         try (var lines = Files.lines(cluster.node("A").log())) {
-            return lines.filter(line -> line.contains("another writer has appended events"))
+            return lines.filter(line -> line.contains("another writer has appended events")
+                            || line.contains("not a member of the")
+                            || line.contains("the store has removed it"))
                     .count();
         }
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.entity.ownership.Ownership;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -168,6 +169,14 @@ public interface EventStore extends AutoCloseable {
     default CompletableFuture<ClusterClaim> claim(String cluster, String host, boolean takesOver) {
         return new ClusterClaim.Claiming(this, cluster, host, takesOver).run();
     }
+
+    /**
+     * From now on, refuses all writes of this process once the {@link dev.parvi.entity.ownership.Roster} does not list it. A store that no other
+     * process can open need not do anything.
+     *
+     * @param ownership for stores that cannot read the roster in the transaction of a write
+     */
+    default void requireMember(long id, Ownership ownership) {}
 
     /** Returns the timers of consumers. */
     TimerStore timers();

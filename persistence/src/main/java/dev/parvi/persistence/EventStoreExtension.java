@@ -6,6 +6,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.Collection;
@@ -28,6 +29,7 @@ public final class EventStoreExtension implements Extension {
     private final PersistenceSettings settings;
     private final EventStore store;
     private volatile EntitySnapshots snapshots;
+    private volatile Ownership ownership = Ownership.ALWAYS;
 
     private EventStoreExtension(ExtendedActorSystem system) {
         settings = PersistenceSettings.from(system.settings().config());
@@ -48,6 +50,15 @@ public final class EventStoreExtension implements Extension {
     /** Ignores snapshots of these entities from now on if other code made them. Call it before the entities start. */
     public void checkSnapshots(Collection<? extends Entity<?, ?>> entities) {
         snapshots = new EntitySnapshots(store, entities);
+    }
+
+    /** Loads entities only when this permits it. Call it before the entities start. */
+    public void checkOwnership(Ownership ofNode) {
+        ownership = ofNode;
+    }
+
+    Ownership ownership() {
+        return ownership;
     }
 
     public EntitySnapshots snapshots() {
@@ -71,11 +82,6 @@ public final class EventStoreExtension implements Extension {
     private CommandPipeline.Archive outcomes(Function<String, CompletableFuture<Long>> findHead) {
         var generated = new GeneratedKeySearch(store, findHead);
         return new CommandPipeline.Archive() {
-            @Override
-            public CompletableFuture<Long> head(String persistenceId) {
-                return store.head(persistenceId);
-            }
-
             @Override
             public CompletableFuture<Optional<OutcomeRecord>> find(String persistenceId, String key) {
                 return find(persistenceId, key, Origin.CLIENT);

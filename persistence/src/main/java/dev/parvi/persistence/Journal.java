@@ -40,6 +40,7 @@ import scala.runtime.BoxedUnit;
  * instead.
  */
 class Journal extends AsyncWriteJournal {
+    private final EventStoreExtension extension;
     private final EventStore store;
     private final AppendLimits limits;
     private final RecordCodec codec;
@@ -53,7 +54,7 @@ class Journal extends AsyncWriteJournal {
     /** Allows tests to replace the store with one that injects faults. */
     Journal(UnaryOperator<EventStore> faults) {
         var system = (ExtendedActorSystem) context().system();
-        var extension = EventStoreExtension.of(system);
+        this.extension = EventStoreExtension.of(system);
         this.store = faults.apply(extension.store());
         this.limits = limits(store, extension.settings());
         this.codec = new RecordCodec(system);
@@ -85,8 +86,13 @@ class Journal extends AsyncWriteJournal {
     @Override
     public Future<Long> doAsyncReadHighestSequenceNr(String entity, long from) {
         var write = unanswered.get(entity);
-        if (write == null) return ScalaFutures.of(store.recover(entity));
-        return ScalaFutures.of(write.handle((done, failure) -> entity).thenCompose(store::recover));
+        if (write == null) return ScalaFutures.of(recover(entity));
+        return ScalaFutures.of(write.handle((done, failure) -> entity).thenCompose(this::recover));
+    }
+
+    /** It must also see all writes of a node that has lost the entity. */
+    private CompletableFuture<Long> recover(String entity) {
+        return extension.ownership().awaitTakeOver().thenCompose(permitted -> store.recover(entity));
     }
 
     /** An append that exceeds the size of the whole queue would never be accepted. */

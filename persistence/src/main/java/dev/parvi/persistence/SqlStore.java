@@ -3,6 +3,7 @@ package dev.parvi.persistence;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.lists.ListRange;
+import dev.parvi.entity.ownership.Ownership;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,9 @@ import java.util.function.Consumer;
  * @param <R> the queries on one connection
  */
 public abstract class SqlStore<R extends SqlReads> implements EventStore {
+    /** For the writers, which use it at the start of each transaction. */
+    protected final RosterCheck roster = new RosterCheck();
+
     protected abstract ReaderPool<R> readers();
 
     /** Appends events, and if that succeeds, changes timers in the same transaction. */
@@ -45,6 +49,11 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
     @Override
     public final CompletableFuture<AppendResult> append(Append append) {
         return append(append, List.of());
+    }
+
+    @Override
+    public final void requireMember(long id, Ownership ownership) {
+        roster.require(id);
     }
 
     @Override

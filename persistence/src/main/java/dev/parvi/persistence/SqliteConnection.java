@@ -1,5 +1,6 @@
 package dev.parvi.persistence;
 
+import dev.parvi.entity.ownership.Roster;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -40,6 +41,11 @@ class SqliteConnection implements AutoCloseable {
             wait = Math.min(LONGEST_WAIT_NANOS, wait * 3 / 2);
         }
         tables.onBegin();
+    }
+
+    /** No other process can change the roster before this transaction ends. */
+    void check(RosterCheck roster) throws SQLException {
+        if (roster.listedAt() != RosterCheck.UNCHECKED) roster.check(connection, tables.head(Roster.LOG));
     }
 
     /** Writes and syncs the log. */

@@ -37,7 +37,7 @@ final class SqliteStore extends SqlStore<SqliteReads> {
         this.file = file;
         this.keyHash = keyHash;
         this.queue = new WriteQueue(settings);
-        this.writer = new SqliteWriter(file, opener, queue, counters);
+        this.writer = new SqliteWriter(file, opener, queue, counters, roster);
         this.readers = new ReaderPool<>(openReaders(file, settings), settings.readerQueueMax());
         this.upkeep = new SqliteUpkeep(file, writer, counters, settings.walBytesMax());
         this.writerThread = StoreThreads.of("parvi-store-writer", writer);

@@ -75,6 +75,10 @@ final class SqliteTables {
         return wrote;
     }
 
+    long head(String entity) throws SQLException {
+        return find(entity).head;
+    }
+
     void changeTimers(String owner, SqlStore.TimerWork work) throws SQLException {
         wrote = true;
         work.run(timers, find(owner).number);

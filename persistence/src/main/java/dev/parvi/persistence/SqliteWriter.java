@@ -23,6 +23,7 @@ final class SqliteWriter implements Runnable {
     private final Opener opener;
     private final WriteQueue queue;
     private final StoreCounters counters;
+    private final RosterCheck roster;
     /** Fair, because the writer takes the lock again immediately, and other threads must get a turn. */
     private final ReentrantLock transaction = new ReentrantLock(true);
 
@@ -33,11 +34,13 @@ final class SqliteWriter implements Runnable {
     private volatile @Nullable String failure;
     private volatile long busySince;
 
-    SqliteWriter(SqliteFile file, Opener opener, WriteQueue queue, StoreCounters counters) throws SQLException {
+    SqliteWriter(SqliteFile file, Opener opener, WriteQueue queue, StoreCounters counters, RosterCheck roster)
+            throws SQLException {
         this.file = file;
         this.opener = opener;
         this.queue = queue;
         this.counters = counters;
+        this.roster = roster;
         this.connection = opener.open(file);
     }
 
@@ -135,6 +138,7 @@ final class SqliteWriter implements Runnable {
             var connected = connected();
             connected.begin();
             began = true;
+            connected.check(roster);
             for (var task : group) task.run(connected.tables());
             committing = true;
             connected.commit();

@@ -39,6 +39,13 @@ final class SqliteStoreTest extends EventStoreConformance {
     }
 
     @Test
+    void a_removed_member_cannot_write() {
+        try (var successor = open()) {
+            RemovedMember.cannotWrite(store, successor);
+        }
+    }
+
+    @Test
     void many_may_open_a_new_file_at_the_same_moment() {
         for (var round = 0; round < 10; round++) {
             var name = "fresh-" + round + ".db";

@@ -8,6 +8,7 @@ import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.SnapshotRange;
 import dev.parvi.protobuf.Explanation;
+import dev.parvi.protobuf.Finding;
 import dev.parvi.protobuf.Shards;
 import dev.parvi.protobuf.StoredEntity;
 import dev.parvi.protobuf.Top;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** The routes of the management port that explain entities. Each node can answer for the entities of all nodes. */
 final class ExplainRoutes {
@@ -40,6 +42,7 @@ final class ExplainRoutes {
     private final EntitySnapshots snapshots;
     private final ConsumerAdmin consumers;
     private final List<String> types;
+    private final Supplier<List<Finding>> ofCluster;
     private final Map<String, String> unserved;
 
     ExplainRoutes(NodeComponents node, Explainer explainer, EntitySnapshots snapshots, ConsumerAdmin consumers) {
@@ -49,6 +52,7 @@ final class ExplainRoutes {
         this.snapshots = snapshots;
         this.consumers = consumers;
         this.types = node.shownTypes();
+        this.ofCluster = node::findings;
         this.unserved = node.unservedTypes();
         this.shards = new SingleFlight<>(() -> explainer.shards(types));
     }
@@ -70,7 +74,7 @@ final class ExplainRoutes {
         var stored = stored(type + "/" + id);
         var known = explainer.explain(type, id).join().setStored(stored.join());
         if (known.getStored().getRevision() > 0) addConsumers(known, type + "/" + id);
-        return json(Explainer.diagnosed(known));
+        return json(Explainer.diagnosed(known).toBuilder().addAllFindings(ofCluster.get()));
     }
 
     private void addConsumers(Explanation.Builder known, String entity) {

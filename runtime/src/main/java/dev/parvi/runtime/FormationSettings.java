@@ -106,7 +106,7 @@ public record FormationSettings(
     Map<String, Object> derived() {
         var discovery = BOOTSTRAP + "contact-point-discovery.";
         var derived = new TreeMap<String, Object>(Map.of(discovery + "required-contact-point-nr", required));
-        if (isLocal()) derived.put(BOOTSTRAP + "join-decider.class", FounderDecider.class.getName());
+        derived.put(BOOTSTRAP + "join-decider.class", RosterDecider.class.getName());
         if (isListed(dns, kubernetes)) derived.put(discovery + "stable-margin", LIST_MARGIN);
         if (!kubernetes.isEmpty()) derived.put(discovery + "interval", API_INTERVAL);
         return derived;

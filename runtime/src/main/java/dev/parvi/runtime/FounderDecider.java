@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
 import org.apache.pekko.management.cluster.bootstrap.JoinDecider;
 import org.apache.pekko.management.cluster.bootstrap.JoinDecision;
 import org.apache.pekko.management.cluster.bootstrap.JoinOtherSeedNodes;
@@ -39,8 +38,7 @@ final class FounderDecider implements JoinDecider {
     private final Map<String, LocalDateTime> lastAnswer = new HashMap<>();
     private final Map<String, Integer> answers = new HashMap<>();
 
-    /** Called by Pekko, by the name in the configuration. */
-    FounderDecider(ActorSystem system, ClusterBootstrapSettings settings) {
+    FounderDecider(ActorSystem system) {
         this.system = system;
         this.directory = MemberDirectory.in(NodeSetup.settingsOf(system).data());
         this.self = Cluster.get(system).selfMember().address().toString();

@@ -27,6 +27,7 @@ final class GracefulShutdown {
     private final Readiness readiness;
     private final ShardedEntities entities;
     private final HttpApiServer httpServer;
+    private final Supplier<CompletableFuture<Void>> leaveStore;
     private volatile boolean hasBegun;
 
     GracefulShutdown(
@@ -34,7 +35,9 @@ final class GracefulShutdown {
             NodeSettings settings,
             Readiness readiness,
             ShardedEntities entities,
-            HttpApiServer httpServer) {
+            HttpApiServer httpServer,
+            Supplier<CompletableFuture<Void>> leaveStore) {
+        this.leaveStore = leaveStore;
         this.system = system;
         this.settings = settings;
         this.readiness = readiness;
@@ -60,6 +63,7 @@ final class GracefulShutdown {
         // Until the coordinator on this node moves too,
         // it answers requests for the location of shards that have just left.
         add("shards-settle", "let-shards-settle", () -> after(isAlone() ? Duration.ZERO : SHARDS_SETTLE));
+        add("shards-settle", "leave-store", () -> leaveStore.get().thenApply(left -> Done.done()));
     }
 
     /** Stops the consumers before the node stops serving their commands. */

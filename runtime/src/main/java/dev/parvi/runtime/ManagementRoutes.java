@@ -98,7 +98,9 @@ final class ManagementRoutes {
             json.writeNumberField("pid", ProcessHandle.current().pid());
             json.writeStringField("http", node.clientUrl());
             json.writeStringField("management", node.managementUrl());
+            json.writeStringField("cluster", NodeSetup.of(system).founder().cluster());
             writeMembers(json);
+            writeFindings(json);
             json.writeArrayFieldStart("types");
             for (var type : node.shownTypes()) json.writeString(type);
             json.writeEndArray();
@@ -107,6 +109,17 @@ final class ManagementRoutes {
             writeClients(json);
             writeStore(json);
         });
+    }
+
+    private void writeFindings(JsonGenerator json) throws IOException {
+        json.writeArrayFieldStart("findings");
+        for (var finding : node.findings()) {
+            json.writeStartObject();
+            json.writeStringField("code", finding.getCode());
+            json.writeStringField("what", finding.getWhat());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private void writeUnserved(JsonGenerator json) throws IOException {
@@ -162,6 +175,7 @@ final class ManagementRoutes {
     private void writeStore(JsonGenerator json) throws IOException {
         var stats = node.store().stats();
         json.writeObjectFieldStart("store");
+        json.writeStringField("url", node.storeUrl());
         json.writeNumberField("appends", stats.appends());
         json.writeNumberField("events", stats.events());
         json.writeNumberField("commits", stats.commits());

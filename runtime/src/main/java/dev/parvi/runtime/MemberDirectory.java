@@ -1,5 +1,6 @@
 package dev.parvi.runtime;
 
+import dev.parvi.runtime.membership.DataFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -14,10 +15,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -61,6 +64,18 @@ public final class MemberDirectory {
                     Files.createDirectories(data.resolve("members")).toRealPath());
         } catch (IOException e) {
             throw StartFailure.of(StartFailure.Exit.MACHINE, "The data folder " + data + " cannot be written.");
+        }
+    }
+
+    /** Describes the folder for the roster of the store. A copy has the same name, but another host or place on the disk. */
+    DataFolder describe(String host) {
+        try {
+            var place = Files.readAttributes(folder, BasicFileAttributes.class).fileKey();
+            return new DataFolder(
+                    clusterName() + " " + host + " " + Objects.requireNonNullElse(place, folder),
+                    id -> live().stream().anyMatch(member -> member.uid() == id));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

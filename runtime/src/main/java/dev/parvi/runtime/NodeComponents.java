@@ -3,11 +3,15 @@ package dev.parvi.runtime;
 import dev.parvi.http.HttpApiServer;
 import dev.parvi.metrics.MetricsPage;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.protobuf.Finding;
 import dev.parvi.runtime.management.ManagementServer;
+import dev.parvi.runtime.membership.NodeMembership;
 import dev.parvi.sharding.ShardedEntities;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
 
 /**
  * The running components of a node, and their addresses.
@@ -22,10 +26,27 @@ record NodeComponents(
         ManagementServer management,
         MetricsPage metrics,
         EventStore store,
+        NodeMembership inStore,
         ShardedEntities entities,
         HttpApiServer httpServer,
         List<String> shownTypes,
         Map<String, String> unservedTypes) {
+    List<Finding> findings() {
+        var self = Cluster.get(system).selfUniqueAddress().longUid();
+        var expected = ClusterSizeSettings.from(system.settings().config()).nodes();
+        return new ClusterFindings(self, expected)
+                .of(inStore.view(), inStore.membership().roster());
+    }
+
+    /** Returns the URL of the store without a user, a password or parameters. */
+    String storeUrl() {
+        return EventStoreExtension.of(system)
+                .settings()
+                .store()
+                .replaceFirst("//.*@", "//")
+                .replaceFirst("\\?.*", "");
+    }
+
     /** Returns the management address that other nodes find in settings, a folder or DNS. */
     String contactPoint() {
         var address = management.address();

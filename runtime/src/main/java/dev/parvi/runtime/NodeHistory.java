@@ -1,6 +1,8 @@
 package dev.parvi.runtime;
 
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
@@ -38,9 +40,11 @@ final class NodeHistory implements EntityHistory {
 
     private final EventStore store;
     private final ShardedEntities entities;
+    private final AvailableQueries queries;
     private final CommandPipeline.Archive outcomes;
 
-    NodeHistory(EventStoreExtension journal, ShardedEntities entities) {
+    NodeHistory(EventStoreExtension journal, ShardedEntities entities, AvailableQueries queries) {
+        this.queries = queries;
         this.store = journal.store();
         this.entities = entities;
         this.outcomes = journal.outcomesForReaders();
@@ -58,6 +62,11 @@ final class NodeHistory implements EntityHistory {
     @Override
     public CompletableFuture<Long> awaitHead(EntityType<?, ?> type, String id, long beyond, Duration atMost) {
         return entities.awaitHead(type, id, beyond, atMost);
+    }
+
+    @Override
+    public CompletableFuture<Available> available(EntityCommand query, long minRevision, EntityClient owner) {
+        return queries.ask(query, minRevision, owner);
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.ownership.Quorums;
 import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.http.tls.TlsFolder;
@@ -18,6 +19,7 @@ import dev.parvi.runtime.console.Console;
 import dev.parvi.runtime.console.ConsoleSettings;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.Consumers;
+import dev.parvi.runtime.membership.NodeMembership;
 import dev.parvi.runtime.watch.LocalNode;
 import dev.parvi.runtime.watch.PeriodicTask;
 import dev.parvi.runtime.watch.ProcessCrashDetector;
@@ -77,7 +79,8 @@ final class NodeStarter {
         this.httpServer = components.httpServer();
         var address = cluster.selfMember().address().toString();
         this.readiness = new Readiness(up::isDone, entities::askThroughShard, address, settings);
-        this.shutdown = new GracefulShutdown(system, settings, readiness, entities, httpServer);
+        this.shutdown =
+                new GracefulShutdown(system, settings, readiness, entities, httpServer, components.inStore()::leave);
         this.termination = new NodeTermination(system, components.management());
     }
 
@@ -113,10 +116,23 @@ final class NodeStarter {
             served.add(new Probe());
             var journal = EventStoreExtension.of(system.get());
             journal.checkSnapshots(served);
+            var inStore = startMembership(system.get(), store, settings, directory);
+            journal.checkOwnership(inStore.membership());
             var sharded = ShardedEntities.start(
-                    system.get(), served, all.sharding(), journal.outcomes(), new StoreAdapter(store));
+                    system.get(),
+                    served,
+                    all.sharding(),
+                    journal.outcomes(),
+                    new StoreAdapter(store),
+                    inStore.membership());
+            var queries = new AvailableQueries(
+                    entities,
+                    sharded,
+                    inStore.membership(),
+                    new StateReplayer(store, journal.snapshots()),
+                    all.sharding().limits().replyBytesMax());
             var httpServer = HttpApiServer.start(
-                            system.get(), shown, sharded, new NodeHistory(journal, sharded), http, signIn)
+                            system.get(), shown, sharded, new NodeHistory(journal, sharded, queries), http, signIn)
                     .join();
             var components = new NodeComponents(
                     settings,
@@ -124,6 +140,7 @@ final class NodeStarter {
                     management,
                     metrics.join(),
                     store,
+                    inStore,
                     sharded,
                     httpServer,
                     names(shown),
@@ -140,7 +157,7 @@ final class NodeStarter {
             starter.startPeriodicTasks(directory, positions);
             starter.prepareShutdown(membership, liveness, traces);
             starter.joinCluster();
-            if (hasIndexes) starter.buildIndexes(entities);
+            if (hasIndexes) starter.whenAdmitted(() -> starter.buildIndexes(entities));
             return new Node(components, starter.readiness, starter.termination);
         } catch (RuntimeException e) {
             signIn.close();
@@ -150,6 +167,21 @@ final class NodeStarter {
             system.ifPresent(ActorSystem::terminate);
             throw e;
         }
+    }
+
+    private static NodeMembership startMembership(
+            ActorSystem system, EventStore store, NodeSettings settings, MemberDirectory directory) {
+        var name = StoreOwnership.name(settings, directory);
+        var formation = settings.formation();
+        var quorums = formation.isLocal()
+                ? Quorums.ONE
+                : Quorums.of(
+                        formation.required(),
+                        ClusterSizeSettings.from(system.settings().config()).nodes());
+        var started = NodeMembership.start(system, store, name, quorums, directory.describe(settings.host()));
+        system.registerOnTermination(started::close);
+        NodeSetup.of(system).onStoreOpened(new NodeSetup.Founder(name, started.membership()));
+        return started;
     }
 
     static List<EntityType<?, ?>> types(List<Entity<?, ?>> entities) {
@@ -210,7 +242,7 @@ final class NodeStarter {
                 components.contactPoint(), self.address().toString(), self.longUid()));
     }
 
-    /** Starts the detectors of lost and returning nodes, the connectors and the consumers as soon as the node is a member of the cluster. */
+    /** Starts the detectors of lost and returning nodes, and then the connectors and the consumers, as soon as the node is a member. */
     private void startWhenUp(
             MemberDirectory directory,
             List<EntityType<?, ?>> types,
@@ -218,10 +250,12 @@ final class NodeStarter {
             Connections connections,
             int idBytesMax) {
         cluster.registerOnMemberUp(() -> {
-            up.complete(null);
             var ports = TcpFailureDetector.start(system, settings.outboundHost());
             termination.thenRun(ports::close);
             ReturnDetector.start(system);
+        });
+        whenAdmitted(() -> {
+            up.complete(null);
             if (!settings.runsConsumers()) return;
             connections.start(entities, StoreOwnership.name(settings, directory));
             Supplier<CompletableFuture<Void>> consuming = consumers.isEmpty()
@@ -231,6 +265,11 @@ final class NodeStarter {
             // They must also stop after a crash of the actor system.
             termination.thenRun(() -> connections.stop(consuming.get()));
         });
+    }
+
+    /** Before that, this node may belong to a second cluster, and must not write. */
+    private void whenAdmitted(Runnable start) {
+        var unused = components.inStore().admitted().thenRun(() -> cluster.registerOnMemberUp(start));
     }
 
     private void startPeriodicTasks(MemberDirectory directory, ConsumerAdmin positions) {
@@ -248,6 +287,7 @@ final class NodeStarter {
         Runnable leave = () -> {
             if (shutdown.hasBegun()) membership.close();
             else membership.abandon();
+            components.inStore().close();
             liveness.close();
             traces.close();
             components.metrics().close();

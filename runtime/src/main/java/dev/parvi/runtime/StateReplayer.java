@@ -61,6 +61,13 @@ public final class StateReplayer {
                 : replayed.to(head, time(when));
     }
 
+    /** Returns the entity after its last stored event. Throws as {@link #at} does. */
+    <S extends Message, E extends Message> CommandPipeline.Version<S, E> current(Entity<S, E> entity, String id) {
+        var replayed = new Replay<>(entity, id);
+        replayed.to(join(store.head(replayed.name)), null);
+        return replayed.pipeline.version();
+    }
+
     private static Instant time(String when) {
         try {
             return Instant.ofEpochMilli(Instant.parse(when).toEpochMilli());

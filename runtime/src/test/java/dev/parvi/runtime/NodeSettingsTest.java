@@ -185,15 +185,15 @@ class NodeSettingsTest {
     }
 
     @Test
-    void nodes_that_meet_in_the_data_folder_use_the_founders_lock_and_others_do_not() {
+    void the_store_decides_about_each_founding() {
         var key = "pekko.management.cluster.bootstrap.join-decider.class";
         var alone = ConfigLayers.of(Map.of(), List.of(), Map.of()).effective();
         var spread = ConfigLayers.of(Map.of(), List.of(), Map.of("parvi.node.formation.contact-points", "[\"a:1\"]"))
                 .effective();
         assertThat(NodeSettings.from(alone).forActorSystem(alone, 0).getString(key))
-                .contains("FounderDecider");
+                .contains("RosterDecider");
         assertThat(NodeSettings.from(spread).forActorSystem(spread, 0).getString(key))
-                .contains("LowestAddress");
+                .contains("RosterDecider");
     }
 
     @Test

@@ -66,7 +66,6 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private final String persistenceId;
     private final CommandPipeline<S, E> pipeline;
     private final Sequencer<PendingCommand> sequencer;
-    private final Confirmations confirmations = new Confirmations();
     private final Watchers watchers = new Watchers();
     private final HistoryPurge removal = new HistoryPurge();
     private final IndexedEvents indexed;
@@ -129,7 +128,6 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         sequencer.abandon(pending -> send(pending, lost));
         removal.abandon(this::sendNotPurged);
         refuseUndecided();
-        confirmations.abandon(pending -> send(pending, DeadLetterResponder.MOVES));
         watchers.abandon(this::sendHead);
     }
 
@@ -308,7 +306,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     @Override
     public void answer(PendingCommand pending, CommandOutcome outcome, int events) {
-        deliverOnceConfirmed(pending.decided(outcome, events));
+        deliver(pending.decided(outcome, events));
     }
 
     @Override
@@ -331,44 +329,12 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         stopIfSettled();
     }
 
-    /** Another node may own the entity by now. The store refuses events then, but replies without events need a comparison with it. */
-    private void deliverOnceConfirmed(PendingCommand pending) {
-        if (pending.events() > 0
-                || pending.command().origin().hasFinalOutcomes()
-                || pending.command().method().isQuery()
-                || !node.doubt().exists()) {
-            deliver(pending);
-            return;
-        }
-        confirmations.add(pending);
-        when(node.archive().head(persistenceId), (revision, failure) -> onHead(pending, revision));
-    }
-
-    /** @param revision that of the last stored event when the command was about to be answered, or null if it could not be read */
-    private void onHead(PendingCommand pending, @Nullable Long revision) {
-        if (revision == null) {
-            confirmations.remove(pending);
-            send(pending, new NotServing("the store could not be read"));
-        } else if (confirmations.onRead(pending, revision)) {
-            confirm();
-        }
-    }
-
-    private void confirm() {
-        confirmations.onStored(live.storedRevision(), this::deliver);
-        if (!sequencer.isSettled() || !confirmations.isOutdated()) return;
-        log.warn("{} stops at revision {}, because another node has changed it", persistenceId, live.storedRevision());
-        live.onLeaving();
-        getContext().stop(getSelf());
-    }
-
     private void onEventStored() {
         publish(live.storedRevision() + 1);
         if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) remove();
         sequencer.onStored(live.storedRevision());
         if (snapshots != null && !snapshots.isEmpty() && snapshots.getFirst().getRevision() <= live.storedRevision())
             save(snapshots.removeFirst());
-        confirm();
         watchers.onStored(live.storedRevision(), this::sendHead);
         stopIfSettled();
     }
@@ -406,10 +372,17 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void send(PendingCommand pending, CommandOutcome outcome) {
+        var isFailure = outcome instanceof NotServing || outcome instanceof OutcomeUnknown;
+        if (isFailure || node.ownsEntities()) reply(pending, outcome);
+        else node.ifOwner(pending.command(), outcome, confirmed -> reply(pending, confirmed));
+        node.onAnswered(pending, live, outcome, System.nanoTime());
+    }
+
+    /** Thread-safe. */
+    private void reply(PendingCommand pending, CommandOutcome outcome) {
         var caller = pending.caller();
         if (caller != null) caller.accept(outcome);
         else send(pending.from(), pending.method(), outcome);
-        node.onAnswered(pending, live, outcome, System.nanoTime());
     }
 
     private void send(ActorRef to, String method, CommandOutcome outcome) {
@@ -466,7 +439,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     @Override
     public void fail(Throwable cause) {
-        log.warn("{} stops, the outcome of a consumer's command was not stored: {}", persistenceId, cause.toString());
+        log.warn("{} stops, because it may differ from the store: {}", persistenceId, cause.toString());
         abandon(cause);
         getContext().stop(getSelf());
     }

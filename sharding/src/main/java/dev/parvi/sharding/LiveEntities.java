@@ -45,6 +45,11 @@ final class LiveEntities {
         return entity != null && entity.isDirect(nowNanos, throughShardEveryNanos) ? entity : null;
     }
 
+    @Nullable
+    LiveEntity find(String name) {
+        return byName.get(name);
+    }
+
     /** Records a command that was answered. */
     void onAnswered(CommandTimes times) {
         recent.add(times);

@@ -123,6 +123,11 @@ final class LiveEntity {
     }
 
     /** Records that the entity accepts no more commands. */
+    /** Returns the last state whose events are stored, or null if there is none yet. */
+    synchronized @Nullable Version<?, ?> stored() {
+        return phase == Phase.LIVE && version != null && version.revision() == revision ? version : null;
+    }
+
     synchronized void onLeaving() {
         phase = Phase.LEAVING;
     }

@@ -40,7 +40,11 @@ final class LocalQueries {
         var version = entity.beginQuery(pending.times());
         if (version == null) return null;
         var answer = attempts.begin(query, endNanos);
-        threads.execute(() -> attempts.end(answer, answer(pending, version, entity)));
+        threads.execute(() -> {
+            var outcome = answer(pending, version, entity);
+            if (node.ownsEntities()) attempts.end(answer, outcome);
+            else node.ifOwner(query, outcome, confirmed -> threads.execute(() -> attempts.end(answer, confirmed)));
+        });
         return answer;
     }
 

@@ -3,12 +3,16 @@ package dev.parvi.sharding;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.metrics.EntityMetrics;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +30,7 @@ final class NodeEntities {
     private final long nanosPerRecovery;
     private final CommandPipeline.Archive archive;
     private final DeliveryStore store;
-    private final OwnershipDoubt doubt;
+    private final Ownership ownership;
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
     private final ConcurrentHashMap<String, EntityMetrics> metrics = new ConcurrentHashMap<>();
@@ -35,14 +39,13 @@ final class NodeEntities {
     private final LongAdder recovered = new LongAdder();
     private final LongAdder unstored = new LongAdder();
 
-    NodeEntities(
-            ShardingSettings settings, CommandPipeline.Archive archive, DeliveryStore store, OwnershipDoubt doubt) {
+    NodeEntities(ShardingSettings settings, CommandPipeline.Archive archive, DeliveryStore store, Ownership ownership) {
         this.store = store;
         this.settings = settings;
         this.throughShardEveryNanos = settings.passivateAfter().toNanos() / THROUGH_SHARD_FRACTION;
         this.nanosPerRecovery = settings.passivateAfter().toNanos() / settings.liveEntitiesMax();
         this.archive = archive;
-        this.doubt = doubt;
+        this.ownership = ownership;
         this.running = new RunningCode(this::metrics, settings.slowAfter());
         this.quarantine = new Quarantine(settings.quarantineRetry());
     }
@@ -59,9 +62,21 @@ final class NodeEntities {
         return store;
     }
 
-    /** Returns whether other nodes may own the entities of this one by now. */
-    OwnershipDoubt doubt() {
-        return doubt;
+    /** Returns whether {@link #ifOwner} has nothing to wait for. */
+    boolean ownsEntities() {
+        return ownership.isCertain();
+    }
+
+    /**
+     * Passes an outcome on as soon as it is known that this node still owned the entity when it was complete. Another node may have changed the
+     * entity otherwise, or loaded it without these events. The receiver may be called on any thread, and must be quick.
+     */
+    void ifOwner(EntityCommand command, CommandOutcome outcome, Consumer<CommandOutcome> receiver) {
+        var unused = ownership.confirm().whenComplete((confirmed, failure) -> {
+            if (failure == null) receiver.accept(outcome);
+            else if (command.method().isQuery()) receiver.accept(new NotServing(String.valueOf(failure.getMessage())));
+            else receiver.accept(new OutcomeUnknown(String.valueOf(failure.getMessage())));
+        });
     }
 
     Quarantine quarantine() {

@@ -10,6 +10,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.NodeName;
@@ -23,13 +24,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardRegion;
@@ -77,11 +79,9 @@ public final class ShardedEntities implements EntityClient {
             List<Entity<?, ?>> entities,
             ShardingSettings settings,
             CommandPipeline.Archive archive,
-            DeliveryStore store) {
-        var cluster = Cluster.get(system);
-        var doubt = new OwnershipDoubt(
-                () -> cluster.state().getUnreachable().iterator().hasNext());
-        var node = new NodeEntities(settings, archive, store, doubt);
+            DeliveryStore store,
+            Ownership ownership) {
+        var node = new NodeEntities(settings, archive, store, ownership);
         entities.forEach(entity -> EntityRegistry.ID.get(system).add(entity.type()));
         var regions = entities.stream()
                 .collect(Collectors.toUnmodifiableMap(
@@ -91,10 +91,7 @@ public final class ShardedEntities implements EntityClient {
                 .scheduleWithFixedDelay(
                         REPORT_EVERY,
                         REPORT_EVERY,
-                        () -> {
-                            doubt.onRunning();
-                            node.running().report(System.nanoTime());
-                        },
+                        () -> node.running().report(System.nanoTime()),
                         system.dispatcher());
         system.scheduler()
                 .scheduleWithFixedDelay(
@@ -133,6 +130,16 @@ public final class ShardedEntities implements EntityClient {
             if (answer != null) return answer;
         }
         return ask(command, entity);
+    }
+
+    /** Returns the stored state of an entity in the memory of this node, whether the node still owns it or not. */
+    public Optional<CommandPipeline.Version<?, ?>> inMemory(EntityCommand query) {
+        return Optional.ofNullable(node.live().find(query.entity())).map(LiveEntity::stored);
+    }
+
+    /** Returns the threads for code of entities, which may block. */
+    public Executor threads() {
+        return system.dispatchers().lookup(EntityActor.DISPATCHER);
     }
 
     /** Sends the command through the shard region, even if the entity is on this node. A reply proves that messages are delivered. */

@@ -6,7 +6,8 @@
  * store. The events join the next write, and the outcome waits in its {@link dev.parvi.entity.outcomes.Sequencer} until this write and all earlier ones are stored.
  *
  * <p><b>Fencing.</b> Two nodes may temporarily both act as the owner of an entity. The store resolves the conflict: it rejects the write of
- * the outdated owner. The actor of that owner replies to all waiting callers that nothing was stored, and stops.
+ * the outdated owner. The actor of that owner replies to all waiting callers that nothing was stored, and stops. Each other answer waits for
+ * {@link dev.parvi.entity.ownership.Ownership}, because the store is not asked for a query or a rejection.
  *
  * <p><b>Threads.</b> The code of entity authors may take any time. HTTP, shards, timers and the encoding of responses never wait for it.
  * Entities therefore run on {@link dev.parvi.sharding.EntityThreads}, a pool that replaces blocked threads. However, waking one of its

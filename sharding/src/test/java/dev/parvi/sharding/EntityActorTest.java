@@ -11,12 +11,12 @@ import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.CommandOutcome;
-import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Ledger;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
+import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.nio.file.Path;
@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.sharding.ShardRegion;
@@ -150,38 +149,68 @@ class EntityActorTest {
     }
 
     @Test
-    void nothing_is_rejected_on_a_state_that_another_node_has_changed() {
-        var head = new AtomicLong(1);
-        var archive = new CommandPipeline.Archive() {
-            @Override
-            public CompletableFuture<Optional<OutcomeRecord>> find(String entity, String key) {
-                return CompletableFuture.completedFuture(journal.outcome(key));
-            }
+    void a_node_that_may_have_been_replaced_answers_only_after_a_confirmation() {
+        var confirmation = inDoubt();
+        var entity = spawn("a");
+        tell(entity, "Add", 5);
 
-            @Override
-            public CompletableFuture<Long> head(String entity) {
-                return CompletableFuture.completedFuture(head.get());
-            }
-        };
+        caller.expectNoMessage(Duration.ofMillis(200));
+        confirmation.complete(null);
+
+        assertThat(completed().revision()).isEqualTo(1);
+    }
+
+    @Test
+    void a_replaced_node_acknowledges_rejects_and_shows_nothing() {
+        inDoubt().completeExceptionally(new NotServing("removed"));
+        var entity = spawn("a");
+
+        tell(entity, "Add", 5);
+        tell(entity, "Take", 9);
+        tell(entity, "Read", 0);
+
+        assertThat(List.of(outcome(), outcome(), outcome()))
+                .hasExactlyElementsOfTypes(OutcomeUnknown.class, OutcomeUnknown.class, NotServing.class);
+    }
+
+    @Test
+    void an_entity_that_finds_a_later_outcome_than_its_revision_stops() {
+        var late = OutcomeRecord.newBuilder()
+                .setIdempotencyKey("k0")
+                .setRevision(100_000)
+                .build();
         node = WithoutConsumers.node(
-                ShardingSettings.from(system.settings().config()), archive, new OwnershipDoubt(() -> true));
+                ShardingSettings.from(system.settings().config()),
+                (entity, key) ->
+                        CompletableFuture.completedFuture(Optional.of(late).filter(any -> key.equals("k0"))));
         var entity = spawn("a");
         caller.watch(entity);
-        tell(entity, "Add", 5);
-        completed();
-        tell(entity, "Take", 9);
-        assertThat(((Rejection) outcome()).code()).isEqualTo(Rejection.Code.FAILED_PRECONDITION);
+        for (var n = 0; n <= node.settings().limits().outcomesMax(); n++) {
+            entity.tell(delivered(command("a", "Add", 1, "k" + n)), caller.getRef());
+            completed();
+        }
 
-        journal.hold();
-        tell(entity, "Add", 1);
-        awaitHeld(1);
-        for (var n = 0; n < 2; n++) tell(entity, "Take", 9);
-        head.set(3);
-        journal.letGo();
-        assertThat(completed().revision()).isEqualTo(2);
-        for (var n = 0; n < 2; n++)
-            assertThat(((NotServing) outcome()).reason()).isEqualTo("the entity is moving");
+        entity.tell(delivered(command("a", "Add", 1, "k0")), caller.getRef());
+
+        assertThat(outcome()).isInstanceOf(NotServing.class);
         caller.expectTerminated(entity);
+    }
+
+    private CompletableFuture<Void> inDoubt() {
+        var confirmation = new CompletableFuture<Void>();
+        var ownership = new Ownership() {
+            @Override
+            public boolean isCertain() {
+                return false;
+            }
+
+            @Override
+            public CompletableFuture<Void> confirm() {
+                return confirmation;
+            }
+        };
+        node = WithoutConsumers.node(node.settings(), node.archive(), ownership);
+        return confirmation;
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.parvi.entity.Ledger;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Total;
+import dev.parvi.entity.ownership.Ownership;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +56,8 @@ class ShardedEntitiesTest {
                 List.of(new Ledger()),
                 ShardingSettings.from(SYSTEM.settings().config()),
                 (entity, key) -> CompletableFuture.completedFuture(Optional.empty()),
-                WithoutConsumers.STORE);
+                WithoutConsumers.STORE,
+                Ownership.ALWAYS);
     }
 
     @BeforeAll
@@ -183,7 +185,8 @@ class ShardedEntitiesTest {
                 List.of(),
                 ShardingSettings.from(SYSTEM.settings().config()),
                 (entity, key) -> CompletableFuture.completedFuture(Optional.empty()),
-                WithoutConsumers.STORE);
+                WithoutConsumers.STORE,
+                Ownership.ALWAYS);
 
         assertThat(nobody.ask(command("a", "Add", 1, "")).join()).isInstanceOf(NotServing.class);
     }

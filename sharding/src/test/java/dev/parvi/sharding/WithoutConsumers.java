@@ -2,6 +2,7 @@ package dev.parvi.sharding;
 
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.ownership.Ownership;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +21,10 @@ final class WithoutConsumers {
     private WithoutConsumers() {}
 
     static NodeEntities node(ShardingSettings settings, CommandPipeline.Archive archive) {
-        return node(settings, archive, new OwnershipDoubt(() -> false));
+        return node(settings, archive, Ownership.ALWAYS);
     }
 
-    static NodeEntities node(ShardingSettings settings, CommandPipeline.Archive archive, OwnershipDoubt doubt) {
-        return new NodeEntities(settings, archive, STORE, doubt);
+    static NodeEntities node(ShardingSettings settings, CommandPipeline.Archive archive, Ownership ownership) {
+        return new NodeEntities(settings, archive, STORE, ownership);
     }
 }

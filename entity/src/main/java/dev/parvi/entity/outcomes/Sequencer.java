@@ -121,6 +121,14 @@ public final class Sequencer<P> {
 
     /** @param found null if the look-up has failed */
     private void onFound(String key, @Nullable Optional<OutcomeRecord> found) {
+        if (found != null
+                && found.isPresent()
+                && found.get().getRevision() > pipeline.revision()
+                && lookUps().containsKey(key)) {
+            // An append of an earlier owner, whose answer was lost, has arrived after the recovery.
+            owner.fail(new NotServing("the store has events that this copy of the entity lacks"));
+            return;
+        }
         var same = lookUps().remove(key);
         if (same == null) return;
         lookUpsCount -= same.size();

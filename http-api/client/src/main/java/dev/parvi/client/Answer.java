@@ -37,6 +37,10 @@ record Answer(int status, HttpHeaders headers, byte[] body) {
         return etag.matches() ? Long.parseLong(etag.group(1)) : 0;
     }
 
+    boolean mayBeOutdated() {
+        return header("Possibly-Outdated").equals("true");
+    }
+
     boolean isReplayed() {
         return header("Idempotency-Replayed").equals("true");
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param body the body, or null
  * @param mediaType the media type of the body and the reply; empty if there is neither
  * @param key the idempotency key; empty for a query
- * @param revision the expected revision of the entity, or {@link #ANY_REVISION}
+ * @param revision the expected revision of the entity for a command, the lowest acceptable one for a query, or {@link #ANY_REVISION}
  * @param reading converts a successful response
  * @param otherwise the value if the node has nothing stored under the key, or null if that is a failure
  */
@@ -50,6 +50,20 @@ record Call<R>(
     Call<R> within(Duration other) {
         ClientOptions.requirePositive("timeout", other);
         return new Call<>(parvi, method, path, body, mediaType, key, revision, other, reading, otherwise);
+    }
+
+    Call<Approximate<R>> approximate() {
+        return new Call<>(
+                parvi,
+                method,
+                path,
+                body,
+                mediaType,
+                key,
+                revision,
+                timeout,
+                answer -> new Approximate<>(reading.apply(answer), answer.mayBeOutdated()),
+                otherwise == null ? null : new Approximate<>(otherwise, false));
     }
 
     boolean isQuery() {
@@ -92,7 +106,8 @@ record Call<R>(
         else
             request.method(method, HttpRequest.BodyPublishers.ofByteArray(body)).setHeader("Content-Type", mediaType);
         if (!key.isEmpty()) request.setHeader("Idempotency-Key", key);
-        if (revision != ANY_REVISION) request.setHeader("If-Match", "\"" + revision + "\"");
+        if (revision != ANY_REVISION)
+            request.setHeader(isQuery() ? "Min-Revision" : "If-Match", "\"" + revision + "\"");
         parvi.addHeaders(request);
         return request.build();
     }

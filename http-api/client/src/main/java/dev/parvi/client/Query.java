@@ -16,6 +16,14 @@ public final class Query<R> {
         return new Query<>(call.within(timeout));
     }
 
+    /**
+     * Accepts an outdated reply rather than wait for a failover, if it has at least this revision: 0 for any, or that of an earlier reply to see one's
+     * own commands.
+     */
+    public Query<Approximate<R>> atLeast(long revision) {
+        return new Query<>(call.ifRevision(revision).approximate());
+    }
+
     /** Sends the query and waits for the reply. Throws {@link RejectedException} or {@link NotServingException}. */
     public Reply<R> send() {
         return call.send();

@@ -75,6 +75,24 @@ final class RetryIT {
     }
 
     @Test
+    void a_query_that_accepts_an_older_revision_learns_whether_it_may_have_one() {
+        Act outdated = exchange -> {
+            exchange.getResponseHeaders().add("Possibly-Outdated", "true");
+            balance(100, 7).answer(exchange);
+        };
+        try (var server = HostileServer.playing(balance(100, 7), outdated);
+                var parvi = ParviClient.connect(server.url())) {
+            var query = AccountHttpClient.of(parvi, "alice").get(GetRequest.getDefaultInstance());
+
+            assertThat(query.atLeast(0).send().value().mayBeOutdated()).isFalse();
+            assertThat(query.atLeast(5).send().value().mayBeOutdated()).isTrue();
+
+            assertThat(server.headers("Min-revision")).containsExactly("\"0\"", "\"5\"");
+            assertThat(server.headers("If-match")).containsOnly("");
+        }
+    }
+
+    @Test
     void the_options_of_a_command_become_headers() {
         try (var server = HostileServer.playing(balance(100, 1));
                 var parvi =

@@ -36,6 +36,7 @@ final class Parameters {
         all.add(components.parameter("id", this::id));
         addHeaders(call, all);
         if (call == Call.QUERY) addFields(request, new Prefix("", ""), Set.of(), new ArrayDeque<>(), all);
+        addMinRevision(call, all);
         return all;
     }
 
@@ -53,7 +54,17 @@ final class Parameters {
         elsewhere.add(binding.body());
         if (binding.hasParameters())
             addFields(binding.rpc().getInputType(), new Prefix("", ""), elsewhere, new ArrayDeque<>(), all);
+        addMinRevision(call, all);
         return all;
+    }
+
+    /** It comes last, because generated clients take parameters by their position. */
+    private void addMinRevision(Call call, List<JsonObject> all) {
+        if (call != Call.COMMAND && call != Call.DELETION)
+            all.add(header(
+                    "Min-Revision",
+                    "Accept an outdated reply of at least this revision, `0` for any, rather than wait for a failover.",
+                    schema -> schema.put("pattern", "^([0-9]+|(W/)?\"[0-9]+\")$")));
     }
 
     private JsonObject slot(Binding binding, Slot slot, String name) {

@@ -76,6 +76,13 @@ final class Responses {
                 .put("Cache-Control", isAsked ? cachingOfQuery() : caching(caching));
         if (call == Call.COMMAND || call == Call.DELETION)
             headers.put("Idempotency-Key", key()).put("Idempotency-Replayed", replayed());
+        else
+            headers.put(
+                    "Possibly-Outdated",
+                    header(
+                            "Possibly-Outdated",
+                            "Present if the reply may lack acknowledged commands, which only `Min-Revision` permits.",
+                            text().put("const", "true")));
         return headers;
     }
 

@@ -1,6 +1,9 @@
 package dev.parvi.http.streams;
 
 import com.google.protobuf.Message;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
@@ -62,6 +65,19 @@ public interface EntityHistory {
      * @param cursor empty for the start, then {@link Listed#next}. An invalid cursor causes a {@link Rejection} of the field {@code cursor}
      */
     CompletableFuture<Listed> list(EntityType<?, ?> type, ListPlan plan, String cursor, int max);
+
+    /**
+     * Answers a query without waiting for the owner of the entity to be certain or available: from the memory of this node if that has this
+     * revision, or else from the store. Never fails.
+     *
+     * @param owner the usual way to the entity
+     */
+    default CompletableFuture<Available> available(EntityCommand query, long minRevision, EntityClient owner) {
+        return owner.ask(query).thenApply(outcome -> new Available(outcome, false));
+    }
+
+    /** An outcome that may lack commands that were acknowledged before the query began, if it says so. */
+    record Available(CommandOutcome outcome, boolean mayBeOutdated) {}
 
     /**
      * One event.

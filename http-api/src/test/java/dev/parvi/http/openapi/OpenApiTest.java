@@ -210,8 +210,10 @@ class OpenApiTest {
         assertThat(parameters("place-order", "post"))
                 .containsExactly("id", "Idempotency-Key", "If-Match", "Request-Timeout", "traceparent");
         assertThat(parameters("browse", "get"))
-                .containsExactly("id", "If-Match", "If-None-Match", "Request-Timeout", "traceparent", "page");
-        assertThat(parameters("browse", "post")).containsExactly("id", "If-Match", "Request-Timeout", "traceparent");
+                .containsExactly(
+                        "id", "If-Match", "If-None-Match", "Request-Timeout", "traceparent", "page", "Min-Revision");
+        assertThat(parameters("browse", "post"))
+                .containsExactly("id", "If-Match", "Request-Timeout", "traceparent", "Min-Revision");
         assertThat(parameters("events", "get"))
                 .containsExactly("id", "after", "limit", "Last-Event-ID", "Request-Timeout");
         assertThat(parameters("commands/{key}", "get")).containsExactly("id", "key", "Request-Timeout");

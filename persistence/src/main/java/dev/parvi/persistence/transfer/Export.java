@@ -2,6 +2,7 @@ package dev.parvi.persistence.transfer;
 
 import dev.parvi.entity.delivery.StepLog;
 import dev.parvi.entity.outcomes.OutcomeLog;
+import dev.parvi.entity.ownership.Roster;
 import dev.parvi.persistence.ClusterClaim;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.EntityExtent;
@@ -158,6 +159,7 @@ public final class Export {
     /** Returns whether the entity holds data that is only valid in this store, such as its owner or a position in its change feed. */
     static boolean isOfThisStore(String entity) {
         return entity.equals(ClusterClaim.ENTITY)
+                || entity.equals(Roster.LOG)
                 || entity.equals(EventStore.SCHEMAS)
                 || entity.equals(EventStore.RPCS)
                 || entity.equals(EventStore.CONSUMER_CATALOG)

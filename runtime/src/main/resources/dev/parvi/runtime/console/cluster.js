@@ -41,6 +41,9 @@ export function overviewOf({ status, top, shards }, seats, before) {
   return {
     time: Date.now(),
     asked: status.node,
+    name: status.cluster,
+    store: status.store.url,
+    findings: status.findings,
     types: status.types,
     unservedTypes: status.unservedTypes,
     shards: shards.shards,

@@ -3,18 +3,22 @@ import { useState } from "preact/hooks";
 import { Line } from "./charts.js";
 import { ownersOf, seated } from "./cluster.js";
 import { html } from "./html.js";
+import { usePolled } from "./node.js";
 import { Badge, Busiest, EntityLink, Table } from "./parts.js";
 import { count, counted, rate } from "./text.js";
 
 const HOTTEST = 10;
+const CONSUMERS_INTERVAL = 5_000;
 
 export function ClusterPage({ cluster }) {
   const { overview, samples } = cluster;
   return html`
     <h1>Cluster</h1>
+    <p class="help"><span class="id">${overview.name}</span> on <span class="id">${overview.store}</span></p>
+    <${FailingConsumers} />
     <section class="tiles" aria-label="Figures">
       <${Tile} name="nodes" value=${count(overview.nodes.size)}>
-        <${Health} nodes=${seated(overview)} />
+        <${Health} nodes=${seated(overview)} findings=${overview.findings} />
       <//>
       <${Tile} name="entities in memory" value=${count(overview.live)}>
         <${Line} label="Entities in memory" samples=${samples} valueOf=${(each) => each.live} unit=${count} />
@@ -74,9 +78,19 @@ function Nodes({ overview }) {
 
 const isHealthy = (node) => node.state === "up" && node.isReachable && !node.isSilent;
 
-function Health({ nodes }) {
+function Health({ nodes, findings }) {
   const unwell = nodes.filter((node) => !isHealthy(node)).map((node) => node.name);
-  return unwell.length === 0 ? html`<p class="well">All nodes are healthy.</p>` : html`<p class="unwell">Unhealthy: ${unwell.join(", ")}.</p>`;
+  const problems = [...findings.map(({ what }) => what), ...(unwell.length > 0 ? [`Unhealthy: ${unwell.join(", ")}.`] : [])];
+  return problems.length === 0 ? html`<p class="well">All nodes are healthy.</p>` : html`<p class="unwell">${problems.join(" ")}</p>`;
+}
+
+function FailingConsumers() {
+  const { data } = usePolled("/consumers", CONSUMERS_INTERVAL);
+  const failing = (data?.consumers ?? []).filter(({ name, held, stopped }) => !name.startsWith(".") && (stopped || held.length > 0));
+  return failing.map(
+    ({ name, held, stopped }) =>
+      html`<p key=${name} class="unwell">The consumer <a href="#/consumers">${name}</a> ${stopped ? "is stopped" : `holds ${counted(held.length, "entity", "entities")}`}.</p>`,
+  );
 }
 
 /** The state as text, not only as a colour. */

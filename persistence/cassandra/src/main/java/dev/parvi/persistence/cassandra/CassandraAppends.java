@@ -29,6 +29,7 @@ final class CassandraAppends {
     private final Fences fences;
     private final Announcements announcements;
     private final CassandraSettings settings;
+    private final WritePermit permit;
 
     CassandraAppends(
             Requests requests,
@@ -38,7 +39,9 @@ final class CassandraAppends {
             ConditionalWrites conditionalWrites,
             Fences fences,
             Announcements announcements,
-            CassandraSettings settings) {
+            CassandraSettings settings,
+            WritePermit permit) {
+        this.permit = permit;
         this.requests = requests;
         this.cql = cql;
         this.partitions = partitions;
@@ -165,7 +168,9 @@ final class CassandraAppends {
 
     /** Inserts the events without a condition. The append is acknowledged only after a check for fences. */
     private CompletableFuture<Optional<PartitionState>> add(Append append, PartitionState tail) {
-        return announcements.announce(append.entity(), tail).thenCompose(epoch -> add(append, tail, epoch));
+        return permit.check(append.entity())
+                .thenCompose(permitted -> announcements.announce(append.entity(), tail))
+                .thenCompose(epoch -> add(append, tail, epoch));
     }
 
     private CompletableFuture<Optional<PartitionState>> add(Append append, PartitionState tail, long epoch) {

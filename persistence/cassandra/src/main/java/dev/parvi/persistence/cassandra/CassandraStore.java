@@ -3,6 +3,7 @@ package dev.parvi.persistence.cassandra;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import dev.parvi.entity.KeySpelling;
+import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.EntityPage;
 import dev.parvi.persistence.ListStore;
@@ -41,6 +42,7 @@ final class CassandraStore implements EventStore {
     private final Timers timers;
     private final Lists lists;
     private final AppendQueue writes;
+    private final WritePermit permit = new WritePermit();
     private final StoreCounters counters = new StoreCounters();
     private final ExecutorService readers;
 
@@ -71,7 +73,7 @@ final class CassandraStore implements EventStore {
         this.snapshots = new Snapshots(name, requests, cql, partitions, common.verifySnapshots(), readers);
         var epochs = new Epochs(requests, feedCql, clocks, timer);
         var announcements = new Announcements(requests, feedCql, epochs, settings);
-        this.conditionalWrites = new ConditionalWrites(requests, cql, partitions, fences, announcements);
+        this.conditionalWrites = new ConditionalWrites(requests, cql, partitions, fences, announcements, permit);
         this.histories = new Histories(name, requests, cql, partitions, conditionalWrites, readers);
         this.deletions = new Deletions(cql, partitions, conditionalWrites, fences);
         this.walk = new RingWalk(requests, cql, partitions);
@@ -79,10 +81,10 @@ final class CassandraStore implements EventStore {
                 new EntityFeedReader(name, requests, feedCql, partitions, histories, conditionalWrites, readers);
         this.feed = new Feed(requests, feedCql, epochs, walk, entityReader, settings);
         var appends = new CassandraAppends(
-                requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings);
-        this.lists = new Lists(requests, listCql, appends, conditionalWrites, histories, clocks.millis());
+                requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings, permit);
+        this.lists = new Lists(requests, listCql, appends, conditionalWrites, histories, clocks.millis(), permit);
         this.writes = new AppendQueue(lists::execute, common, settings, counters);
-        this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos());
+        this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos(), permit);
     }
 
     static CassandraStore open(PersistenceSettings common, CassandraSettings settings) {
@@ -206,6 +208,11 @@ final class CassandraStore implements EventStore {
     @Override
     public CompletableFuture<String> feedEnd() {
         return reading(feed::end);
+    }
+
+    @Override
+    public void requireMember(long id, Ownership ownership) {
+        permit.require(ownership);
     }
 
     @Override

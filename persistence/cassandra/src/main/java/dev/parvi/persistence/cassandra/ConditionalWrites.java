@@ -23,8 +23,16 @@ final class ConditionalWrites {
     private final Partitions partitions;
     private final Fences fences;
     private final Announcements announcements;
+    private final WritePermit permit;
 
-    ConditionalWrites(Requests requests, Cql cql, Partitions partitions, Fences fences, Announcements announcements) {
+    ConditionalWrites(
+            Requests requests,
+            Cql cql,
+            Partitions partitions,
+            Fences fences,
+            Announcements announcements,
+            WritePermit permit) {
+        this.permit = permit;
         this.requests = requests;
         this.cql = cql;
         this.partitions = partitions;
@@ -37,7 +45,10 @@ final class ConditionalWrites {
      * written.
      */
     CompletableFuture<Boolean> agree(String entity, PartitionState tail, Statement<?> change) {
-        return raise(entity, tail).thenCompose(raised -> requests.send(change)).thenApply(Requests::isApplied);
+        return raise(entity, tail)
+                .thenCompose(raised -> permit.check(entity))
+                .thenCompose(permitted -> requests.send(change))
+                .thenApply(Requests::isApplied);
     }
 
     /** Returns the end of the history for a caller that will append to it. This store then owns the entity, if it has events. */
@@ -130,7 +141,8 @@ final class ConditionalWrites {
     /** Returns an empty result if another store was faster. */
     private CompletableFuture<Optional<PartitionState>> takeOver(String entity, PartitionState tail) {
         var hold = fences.begin(entity);
-        return take(entity, tail)
+        return permit.check(entity)
+                .thenCompose(permitted -> take(entity, tail))
                 .thenCompose(taken -> findAdded(entity, tail))
                 .thenCompose(added -> decide(entity, tail, added))
                 .thenApply(decided -> {

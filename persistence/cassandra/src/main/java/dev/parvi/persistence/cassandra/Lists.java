@@ -47,6 +47,7 @@ final class Lists implements ListStore {
     private final ConditionalWrites conditionalWrites;
     private final Histories histories;
     private final LongSupplier millis;
+    private final WritePermit permit;
     private final AtomicLong lastTime = new AtomicLong();
 
     Lists(
@@ -55,7 +56,9 @@ final class Lists implements ListStore {
             CassandraAppends appends,
             ConditionalWrites conditionalWrites,
             Histories histories,
-            LongSupplier millis) {
+            LongSupplier millis,
+            WritePermit permit) {
+        this.permit = permit;
         this.requests = requests;
         this.cql = cql;
         this.appends = appends;
@@ -69,7 +72,8 @@ final class Lists implements ListStore {
         var entries = append.entries();
         if (entries == null) return appends.execute(append, onDoubt);
         var entity = append.entity();
-        return versions(entity)
+        return permit.check(entity)
+                .thenCompose(permitted -> versions(entity))
                 .thenCompose(before -> {
                     var next = new Version(append.lastRevision(), append.writer(), timeAfter(before), entries);
                     return addEntries(entity, next)
@@ -129,6 +133,7 @@ final class Lists implements ListStore {
                         return CompletableFuture.completedFuture(false);
                     // The event exists, so the version counts at once, and needs its entries.
                     return writer(entity, revision)
+                            .thenCompose(writer -> permit.check(entity).thenApply(permitted -> writer))
                             .thenApply(writer -> new Version(revision, writer.orElse(""), timeAfter(before), entries))
                             .thenCompose(next -> addEntries(entity, next)
                                     .thenCompose(added -> requests.send(cql.addVersion(entity, next))))

@@ -41,13 +41,16 @@ final class Timers implements TimerStore {
     private final TimerCql cql;
     private final Function<Append, CompletableFuture<AppendResult>> append;
     private final LongSupplier nanos;
+    private final WritePermit permit;
     private final Map<String, CompletableFuture<OpenTimes>> openTimes = new ConcurrentHashMap<>();
 
     Timers(
             Requests requests,
             TimerCql cql,
             Function<Append, CompletableFuture<AppendResult>> append,
-            LongSupplier nanos) {
+            LongSupplier nanos,
+            WritePermit permit) {
+        this.permit = permit;
         this.requests = requests;
         this.cql = cql;
         this.append = append;
@@ -196,17 +199,19 @@ final class Timers implements TimerStore {
 
     @Override
     public CompletableFuture<Void> remove(String owner, List<Timer> done) {
-        return Requests.forEach(
+        return permit.check(owner)
+                .thenCompose(permitted -> Requests.forEach(
                         done,
                         timer -> send(
                                 cql.cancel(owner, timer.entity(), timer.name(), timer.revision(), TimerCql.LAST),
-                                cql.removeTime(owner, timer)))
+                                cql.removeTime(owner, timer))))
                 .thenApply(removed -> null);
     }
 
     @Override
     public CompletableFuture<Void> postpone(String owner, List<Postponement> later) {
-        return openTimes(owner)
+        return permit.check(owner)
+                .thenCompose(permitted -> openTimes(owner))
                 .thenCompose(open -> Requests.forEach(later, each -> postpone(owner, open, each)))
                 .thenApply(postponed -> null);
     }

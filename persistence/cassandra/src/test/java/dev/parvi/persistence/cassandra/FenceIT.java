@@ -12,6 +12,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.AppendResult;
 import dev.parvi.persistence.EventStore.Appended;
 import dev.parvi.persistence.EventStore.Fenced;
+import dev.parvi.persistence.RemovedMember;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.UnusableStore;
 import java.time.Duration;
@@ -47,6 +48,15 @@ final class FenceIT {
                 var newOwner = OneNode.open(url)) {
             assertThat(lateAppend(old, newOwner)).isEqualTo(new Fenced(2));
             assertThat(new StoreClient(old).records("a")).containsExactly("first", "second");
+        }
+    }
+
+    @Test
+    void a_removed_member_cannot_write() {
+        var url = OneNode.emptyUrl(FenceIT.class);
+        try (var node = OneNode.open(url);
+                var successor = OneNode.open(url)) {
+            RemovedMember.cannotWrite(node, successor);
         }
     }
 

@@ -1,11 +1,14 @@
 package dev.parvi.persistence.postgres;
 
+import dev.parvi.entity.ownership.Roster;
 import dev.parvi.persistence.EventStore.Append;
 import dev.parvi.persistence.EventStore.AppendResult;
 import dev.parvi.persistence.EventStore.Appended;
 import dev.parvi.persistence.RecordChecksum;
+import dev.parvi.persistence.RosterCheck;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,10 +24,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class FencedAppends {
     /** The positions of an entity's events must have the order of their revisions. */
-    private static final String STORE = "WITH moved AS (UPDATE entity SET head = moving.head,"
+    private static final String STORE = MemberLock.SHARE + "WITH moved AS (UPDATE entity SET head = moving.head,"
             + " xact = greatest(xact, pg_current_xact_id())"
             + " FROM unnest(?::text[], ?::bigint[], ?::bigint[]) AS moving(id, before, head)"
             + " WHERE entity.id = moving.id AND entity.head = moving.before"
+            + " AND ? IN (" + RosterCheck.UNCHECKED + ", " + MemberLock.REVISION + ")"
             + " RETURNING entity.id, entity.number, entity.xact),"
             + " stored AS (INSERT INTO event(entity, revision, writer, record, checksum, key_hash, xact)"
             + " SELECT number, revision, writer, record, checksum, key_hash, xact FROM"
@@ -34,6 +38,7 @@ final class FencedAppends {
             + " SELECT id FROM moved";
 
     private final Connection connection;
+    private final RosterCheck roster;
     private final PreparedStatement store;
     private final EventColumns events = new EventColumns();
     /** The new heads. */
@@ -43,7 +48,8 @@ final class FencedAppends {
     private final List<Long> before = new ArrayList<>();
     private Set<String> moved = Set.of();
 
-    FencedAppends(Connection connection) throws SQLException {
+    FencedAppends(Connection connection, RosterCheck roster) throws SQLException {
+        this.roster = roster;
         this.connection = connection;
         this.store = connection.prepareStatement(STORE);
     }
@@ -52,7 +58,7 @@ final class FencedAppends {
     @Nullable
     AppendResult add(Append append, long[] keyHashes) {
         var expected = append.expectedRevision();
-        if (expected == 0 || append.entries() != null) return null;
+        if (expected == 0 || append.entries() != null || append.entity().equals(Roster.LOG)) return null;
         var entity = append.entity();
         var head = heads.get(entity);
         if (head == null) {
@@ -89,16 +95,18 @@ final class FencedAppends {
         return moved.contains(task.entity);
     }
 
-    /** Returns the entities whose events were stored. The statement is also the transaction. */
+    /** Returns the entities whose events were stored. Both statements are one transaction. It stores nothing if the roster has changed. */
     private Set<String> store() throws SQLException {
-        store.setArray(1, connection.createArrayOf("text", moving.toArray(String[]::new)));
-        store.setArray(2, connection.createArrayOf("int8", before.toArray(Long[]::new)));
+        store.setLong(1, roster.member());
+        store.setArray(2, connection.createArrayOf("text", moving.toArray(String[]::new)));
+        store.setArray(3, connection.createArrayOf("int8", before.toArray(Long[]::new)));
         store.setArray(
-                3,
+                4,
                 connection.createArrayOf("int8", moving.stream().map(heads::get).toArray(Long[]::new)));
-        events.bind(connection, store, 4, "text");
+        store.setLong(5, roster.listedAt());
+        events.bind(connection, store, 6, "text");
         connection.setAutoCommit(true);
-        try (var rows = store.executeQuery()) {
+        try (var rows = execute()) {
             var found = new HashSet<String>();
             while (rows.next()) found.add(rows.getString(1));
             Connections.requireReplicated(store.getWarnings());
@@ -106,5 +114,11 @@ final class FencedAppends {
         } finally {
             connection.setAutoCommit(false);
         }
+    }
+
+    private ResultSet execute() throws SQLException {
+        store.execute();
+        store.getMoreResults();
+        return store.getResultSet();
     }
 }

@@ -47,7 +47,7 @@ final class PostgresStore extends SqlStore<PostgresReads> {
                 .toList();
         this.readers = new ReaderPool<>(readers, settings.readerQueueMax());
         for (var lane = 0; lane < connections.settings().writers(); lane++) {
-            var writer = new PostgresWriter(lane, lanes, connections, fence, counters);
+            var writer = new PostgresWriter(lane, lanes, connections, fence, counters, roster);
             writers.add(writer);
             writerThreads.add(StoreThreads.of("parvi-store-writer-" + (lane + 1), writer));
         }

@@ -2,6 +2,7 @@ package dev.parvi.persistence.postgres;
 
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.entity.ownership.Roster;
 import dev.parvi.persistence.EventStore.Append;
 import dev.parvi.persistence.EventStore.AppendResult;
 import dev.parvi.persistence.EventStore.Appended;
@@ -9,6 +10,7 @@ import dev.parvi.persistence.EventStore.Fenced;
 import dev.parvi.persistence.EventStore.Snapshot;
 import dev.parvi.persistence.EventStore.SnapshotRange;
 import dev.parvi.persistence.RecordChecksum;
+import dev.parvi.persistence.RosterCheck;
 import dev.parvi.persistence.SqlStore;
 import dev.parvi.persistence.SqlTimers;
 import java.sql.Connection;
@@ -29,8 +31,11 @@ final class PostgresTables {
     private static final String LOCK =
             "SELECT number, id, head, deleted FROM entity WHERE id = ANY(?) ORDER BY number FOR UPDATE";
 
+    private static final String BEGIN = MemberLock.SHARE + "SELECT " + MemberLock.REVISION + "; ";
+
     private final Connection connection;
     private final Fence fence;
+    private final RosterCheck roster;
     private final EventBatch batch;
     private final FencedAppends appends;
     private final PreparedStatement lock;
@@ -46,16 +51,17 @@ final class PostgresTables {
     private final Map<String, Row> rows = new HashMap<>();
     private boolean wrote;
 
-    PostgresTables(Connection connection, Fence fence) throws SQLException {
+    PostgresTables(Connection connection, Fence fence, RosterCheck roster) throws SQLException {
         this.connection = connection;
         this.fence = fence;
+        this.roster = roster;
         connection.setAutoCommit(false);
         batch = new EventBatch(connection);
-        appends = new FencedAppends(connection);
-        lock = connection.prepareStatement(LOCK);
-        // Two statements in one round trip. The second sees the rows that the first has waited for.
+        appends = new FencedAppends(connection, roster);
+        lock = connection.prepareStatement(BEGIN + LOCK);
+        // Several statements in one round trip. The last sees the rows that the insert has waited for.
         addAndLock = connection.prepareStatement(
-                "INSERT INTO entity(id) SELECT unnest(?::text[]) ON CONFLICT (id) DO NOTHING; " + LOCK);
+                BEGIN + "INSERT INTO entity(id) SELECT unnest(?::text[]) ON CONFLICT (id) DO NOTHING; " + LOCK);
         findEvents = connection.prepareStatement(
                 "SELECT writer, record FROM event WHERE entity = ? AND revision BETWEEN ? AND ? ORDER BY revision");
         deleteEvents = connection.prepareStatement("DELETE FROM event WHERE entity = ? AND revision BETWEEN ? AND ?");
@@ -89,9 +95,15 @@ final class PostgresTables {
                 .sorted()
                 .toArray();
         var locking = added.length == 0 ? lock : addAndLock;
-        locking.setArray(locking == lock ? 1 : 2, connection.createArrayOf("text", ids));
-        if (locking == addAndLock) addAndLock.setArray(1, connection.createArrayOf("text", added));
+        locking.setLong(1, roster.member());
+        locking.setArray(locking == lock ? 2 : 3, connection.createArrayOf("text", ids));
+        if (locking == addAndLock) addAndLock.setArray(2, connection.createArrayOf("text", added));
         locking.execute();
+        locking.getMoreResults();
+        try (var revision = locking.getResultSet()) {
+            roster.check(connection, revision.next() ? revision.getLong(1) : 0);
+        }
+        locking.getMoreResults();
         if (locking == addAndLock) addAndLock.getMoreResults();
         try (var found = locking.getResultSet()) {
             while (found.next())
@@ -120,6 +132,7 @@ final class PostgresTables {
         if (row == null) return new Fenced(0);
         if (fence.allows(row.head, append.expectedRevision())) {
             wrote = true;
+            if (append.entity().equals(Roster.LOG)) MemberLock.takeFromRemoved(connection, append);
             batch.add(row, append, keyHashes);
             entries.add(row.number, append.entries());
             return new Appended(row.head);

@@ -2,6 +2,7 @@ package dev.parvi.persistence.postgres;
 
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.persistence.RosterCheck;
 import dev.parvi.persistence.StoreCounters;
 import dev.parvi.persistence.postgres.Connections.Session;
 import java.sql.SQLException;
@@ -26,6 +27,7 @@ final class PostgresWriter implements Runnable {
     private final Connections connections;
     private final PostgresTables.Fence fence;
     private final StoreCounters counters;
+    private final RosterCheck roster;
 
     private @Nullable Session session;
     private @Nullable PostgresTables tables;
@@ -34,7 +36,13 @@ final class PostgresWriter implements Runnable {
     private volatile long busySince;
 
     PostgresWriter(
-            int lane, WriteLanes lanes, Connections connections, PostgresTables.Fence fence, StoreCounters counters) {
+            int lane,
+            WriteLanes lanes,
+            Connections connections,
+            PostgresTables.Fence fence,
+            StoreCounters counters,
+            RosterCheck roster) {
+        this.roster = roster;
         this.lane = lane;
         this.lanes = lanes;
         this.connections = connections;
@@ -222,7 +230,7 @@ final class PostgresWriter implements Runnable {
             opened.end(abandoned);
             abandoned = null;
         }
-        ready = new PostgresTables(opened.connection, fence);
+        ready = new PostgresTables(opened.connection, fence, roster);
         tables = ready;
         return ready;
     }

@@ -17,9 +17,11 @@ import dev.parvi.persistence.EventStore.AppendResult;
 import dev.parvi.persistence.EventStore.Appended;
 import dev.parvi.persistence.EventStore.Fenced;
 import dev.parvi.persistence.EventStoreConformance;
+import dev.parvi.persistence.RemovedMember;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.postgres.server.PostgresServer;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +38,37 @@ final class PostgresStoreTest extends EventStoreConformance {
     @Override
     protected EventStore open() {
         return EventStore.open(Stores.emptied(server, "conformance"));
+    }
+
+    @Test
+    void a_removed_member_cannot_write() {
+        var config = Stores.freshConfig(server);
+        try (var node = EventStore.open(config);
+                var successor = EventStore.open(config)) {
+            RemovedMember.cannotWrite(node, successor);
+        }
+    }
+
+    @Test
+    void a_removal_ends_the_open_transactions_of_that_member_only() throws SQLException {
+        RemovedMember.list(store, RemovedMember.ID, 2);
+        try (var paused = inTransactionOf(RemovedMember.ID);
+                var other = inTransactionOf(2)) {
+            RemovedMember.list(store, 2);
+
+            assertThatThrownBy(paused::commit).isInstanceOf(SQLException.class);
+            other.commit();
+        }
+    }
+
+    private Connection inTransactionOf(long member) throws SQLException {
+        var connection = server.connect();
+        connection.setAutoCommit(false);
+        try (var lock = connection.prepareStatement(MemberLock.SHARE)) {
+            lock.setLong(1, member);
+            lock.execute();
+        }
+        return connection;
     }
 
     @Test

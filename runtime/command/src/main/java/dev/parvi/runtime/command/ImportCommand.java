@@ -13,6 +13,7 @@ import dev.parvi.persistence.transfer.TransferFailure;
 import dev.parvi.runtime.EntityCatalog;
 import dev.parvi.runtime.NodeSettings;
 import dev.parvi.runtime.StartFailure;
+import dev.parvi.runtime.membership.SoleWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -72,10 +73,12 @@ final class ImportCommand extends TransferCommand {
     int run(EventStore store, String prefix, ProgressLine progress) {
         if ((file == null) == (journal == null))
             throw StartFailure.usage("Specify a file to import, or a journal with --from-journal.");
-        if (journal != null) return importJournal(journal, store, prefix, progress);
-        var totals = read(String.valueOf(file), new Import(store, prefix, progress));
-        report(out(), "Imported " + counted(totals), counts(totals), progress);
-        return StartFailure.Exit.OK.code();
+        try (var alone = StoreOptions.orSentence(() -> SoleWriter.of(store))) {
+            if (journal != null) return importJournal(journal, store, prefix, progress);
+            var totals = read(String.valueOf(file), new Import(store, prefix, progress));
+            report(out(), "Imported " + counted(totals), counts(totals), progress);
+            return StartFailure.Exit.OK.code();
+        }
     }
 
     private static Totals read(String file, Import reader) {

@@ -46,6 +46,8 @@ class BackupIT {
             before = acknowledged.get();
             assertThat(parvi("export", backup(), "--store", store("data"))).isZero();
             assertThat(out).matches("(?s)Exported [23] entities, [\\d,]+ events.*\\.parvi in .*");
+            assertThat(parvi("import", backup(), "--store", store("data"))).isEqualTo(3);
+            assertThat(err).contains("odes are running on this store", "stop them first");
             isOver.set(true);
             client.join();
             child.killHard();

@@ -75,7 +75,7 @@ final class Client implements Runnable {
     }
 
     private void query(Choice choice, Random random) {
-        var query = history.query(
+        var query = history.confirmedQuery(
                 name(), choice.request().type(), choice.id(), choice.request().method());
         var answer = ask(choice, "", random);
         if (answer.meaning() == Meaning.DONE) query.answered(answer.revision());

@@ -2,16 +2,20 @@ package dev.parvi.testkit.drill;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import dev.parvi.entity.ownership.Roster;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.PersistenceSettings;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The control of a drill: an event store without fencing. {@code unfenced:<url>} opens the real store, but appends to the end of the
- * history, regardless of the expected revision, and reports success. It loses acknowledged commands, so a drill that finds no violation
- * with it proves nothing.
+ * history, regardless of the expected revision, and reports success. Each node keeps its own roster in memory, so none is ever removed from it.
+ * It loses acknowledged commands, so a drill that finds no violation with it proves nothing.
  */
 public final class UnfencedProvider implements EventStore.Provider {
     private static final String KEY = "parvi.persistence.store";
@@ -28,28 +32,41 @@ public final class UnfencedProvider implements EventStore.Provider {
 
     @Override
     public EventStore open(PersistenceSettings settings, Config config) {
-        return replacing(
-                "append",
-                scheme(),
-                settings,
-                config,
-                (real, arguments) -> append(real, (EventStore.Append) arguments[0]));
+        var real = open(settings.store().substring(scheme().length()), config);
+        var own = open("memory:", config);
+        return proxy((self, method, arguments) -> {
+            var first = arguments == null ? "" : arguments[0];
+            if (method.getName().equals("requireMember")) return null;
+            if (method.getName().equals("close")) own.close();
+            if (first instanceof EventStore.Append append)
+                return append.entity().equals(Roster.LOG) ? own.append(append) : append(real, append);
+            return call(first.equals(Roster.LOG) ? own : real, method, arguments);
+        });
     }
 
     /** Opens the store whose URL follows the scheme, with another implementation of one method. */
     static EventStore replacing(
             String name, String scheme, PersistenceSettings settings, Config config, Replacement replacement) {
-        var url = settings.store().substring(scheme.length());
-        var real = EventStore.open(config.withValue(KEY, ConfigValueFactory.fromAnyRef(url)));
-        return (EventStore) Proxy.newProxyInstance(
-                EventStore.class.getClassLoader(), new Class<?>[] {EventStore.class}, (self, method, arguments) -> {
-                    if (method.getName().equals(name)) return replacement.call(real, arguments);
-                    try {
-                        return method.invoke(real, arguments);
-                    } catch (InvocationTargetException failure) {
-                        throw failure.getCause();
-                    }
-                });
+        var real = open(settings.store().substring(scheme.length()), config);
+        return proxy((self, method, arguments) ->
+                method.getName().equals(name) ? replacement.call(real, arguments) : call(real, method, arguments));
+    }
+
+    private static EventStore open(String url, Config config) {
+        return EventStore.open(config.withValue(KEY, ConfigValueFactory.fromAnyRef(url)));
+    }
+
+    private static EventStore proxy(InvocationHandler handler) {
+        return (EventStore)
+                Proxy.newProxyInstance(EventStore.class.getClassLoader(), new Class<?>[] {EventStore.class}, handler);
+    }
+
+    private static Object call(EventStore store, Method method, Object @Nullable [] arguments) throws Throwable {
+        try {
+            return method.invoke(store, arguments);
+        } catch (InvocationTargetException failure) {
+            throw failure.getCause();
+        }
     }
 
     @Override

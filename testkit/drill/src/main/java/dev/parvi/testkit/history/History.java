@@ -42,12 +42,12 @@ public final class History {
         return begin(Kind.COMMAND, client, type, id, method, key);
     }
 
-    /** Records a query that the owner answers from memory. The answer may be stale, but it only shows stored events. */
+    /** Records a query whose answer may be stale, such as one through a cache. It only shows stored events. */
     public Operation query(String client, String type, String id, String method) {
         return begin(Kind.QUERY, client, type, id, method, "");
     }
 
-    /** Records a query whose answer must not be stale: the owner reads the journal's head before it answers. */
+    /** Records a query whose answer must not be stale, as that of every query to a node. */
     public Operation confirmedQuery(String client, String type, String id, String method) {
         return begin(Kind.CONFIRMED_QUERY, client, type, id, method, "");
     }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * Revisions follow real time. A command gets a higher revision than every answer that was received before the command was sent. A confirmed
- * query returns at least the highest revision received before it was sent. Other queries, and commands that store nothing, may return a
+ * query, and a command that stores nothing, return at least the highest revision received before they were sent. Other queries may return a
  * stale revision, but later commands must still exceed it.
  *
  * <p>Operations with the same key count as one command, from the first request to the first answer.
@@ -80,7 +80,7 @@ final class OrderChecker implements Checker {
 
         boolean mayFollow(long earlier) {
             if (answered.end() == End.ACKNOWLEDGED) return revision() > earlier;
-            return answered.kind() != Kind.CONFIRMED_QUERY || revision() >= earlier;
+            return answered.kind() == Kind.QUERY || revision() >= earlier;
         }
     }
 }

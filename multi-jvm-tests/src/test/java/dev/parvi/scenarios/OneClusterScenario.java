@@ -1,0 +1,113 @@
+package dev.parvi.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.parvi.testkit.ProcessNode;
+import dev.parvi.testkit.TestNode;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes that share nothing but the store, so that each would found a cluster. In the controls, each node has a roster of its own. */
+@NullMarked
+class OneClusterScenario {
+    private static final String CONTROL = "unfenced:";
+    private static final int REMOVED = 5;
+
+    @TempDir
+    Path folder = Path.of("");
+
+    private final List<TestNode> nodes = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(TestNode::close);
+    }
+
+    @Test
+    void a_node_joins_the_living_cluster_of_its_store() {
+        assertThat(balancesAfterTwoDeposits("")).containsExactly(101L, 101L);
+    }
+
+    @Tag("long")
+    @Test
+    void without_a_common_roster_two_clusters_give_two_answers() {
+        assertThat(balancesAfterTwoDeposits(CONTROL)).containsExactly(1L, 101L);
+    }
+
+    @Test
+    void a_paused_cluster_that_was_replaced_answers_nothing_and_ends() throws IOException {
+        assertThat(answersAfterReplacement("")).isEmpty();
+
+        var replaced = nodes.get(0);
+        await().atMost(TestNode.START_MAX).until(() -> !replaced.isAlive());
+        assertThat(replaced.exitCode()).as(replaced.logged()).isEqualTo(REMOVED);
+        assertThat(new Bank(nodes.get(1)).get("/account/b/events").body()).doesNotContain("\"revision\":\"2\"");
+    }
+
+    @Tag("long")
+    @Test
+    void without_a_common_roster_a_replaced_cluster_answers() throws IOException {
+        assertThat(answersAfterReplacement(CONTROL)).contains("{\"balance\":\"1\"}");
+    }
+
+    private List<Long> balancesAfterTwoDeposits(String control) {
+        var first = new Bank(start(control));
+        first.deposit("a", 1);
+        var second = new Bank(start(control));
+        second.deposit("a", 100);
+        return List.of(first.balance("a"), second.balance("a"));
+    }
+
+    /** The successor writes one account and only reads another, so no revision stops a late deposit into that one. */
+    private List<String> answersAfterReplacement(String control) throws IOException {
+        var paused = start(control);
+        for (var account : List.of("a", "b")) new Bank(paused).deposit(account, 1);
+        WriteLock.freeze(false, folder.resolve("shared.db"), paused::freeze, paused::thaw);
+        var successor = new Bank(start(control));
+        successor.deposit("a", 100);
+        assertThat(successor.balance("b")).isEqualTo(1);
+
+        var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        var query = HttpRequest.newBuilder(URI.create(paused.url() + "/account/a"));
+        var deposit = HttpRequest.newBuilder(URI.create(paused.url() + "/account/b/deposit"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"amount\":7}"));
+        var answers = IntStream.range(0, 20)
+                .mapToObj(n -> http.sendAsync((n % 2 == 0 ? query : deposit).build(), BodyHandlers.ofString())
+                        .handle((answer, dropped) ->
+                                dropped == null && answer.statusCode() == 200 ? answer.body() : ""))
+                .toList();
+        paused.thaw();
+        return answers.stream()
+                .map(CompletableFuture::join)
+                .filter(body -> !body.isEmpty())
+                .toList();
+    }
+
+    private ProcessNode start(String control) {
+        var node = TestNode.start(
+                folder.resolve("node-" + nodes.size()),
+                "--store",
+                control + "sqlite:" + folder.resolve("shared.db"),
+                "--set",
+                "parvi.node.cluster=one",
+                "--set",
+                "parvi.node.consumers=off");
+        nodes.add(node);
+        return node.awaitReady();
+    }
+}

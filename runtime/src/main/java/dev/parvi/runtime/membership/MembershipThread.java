@@ -1,0 +1,105 @@
+package dev.parvi.runtime.membership;
+
+import dev.parvi.entity.delivery.Tick;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.ownership.MembershipHost;
+import dev.parvi.entity.ownership.Quorums;
+import dev.parvi.entity.ownership.StoreMembership;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.delivery.StoreAdapter;
+import dev.parvi.protobuf.StoreMember;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The part of a host that nodes and imports share. It has its own thread, so that busy dispatchers do not delay it. */
+abstract class MembershipThread implements MembershipHost, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipThread.class);
+    private static final long LEAVE_SECONDS_MAX = 2;
+    private static final long WARNING_MILLIS = 60_000;
+
+    private final EventStore store;
+    private final long id;
+    private final StoreMembership membership;
+    private final CompletableFuture<Void> admitted = new CompletableFuture<>();
+    private final long begunNanos = System.nanoTime();
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1,
+            work -> {
+                var daemon = new Thread(work, "parvi-membership");
+                daemon.setDaemon(true);
+                return daemon;
+            },
+            new ThreadPoolExecutor.DiscardPolicy());
+    private long warnAt;
+
+    MembershipThread(EventStore store, StoreMember self, String cluster, Quorums quorums) {
+        this.store = store;
+        this.id = self.getId();
+        this.membership = new StoreMembership(this, self, cluster, quorums);
+    }
+
+    final void start() {
+        var unused = thread.scheduleWithFixedDelay(
+                () -> run(membership::advance), 0, StoreMembership.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    public final StoreMembership membership() {
+        return membership;
+    }
+
+    /** Completes when the roster lists this process. */
+    public final CompletableFuture<Void> admitted() {
+        return admitted;
+    }
+
+    /** Leaves the roster. If the store does not answer soon, the next process that needs it removes this one. */
+    public final CompletableFuture<Void> leave() {
+        return membership.leave().copy().completeOnTimeout(null, LEAVE_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    @Override
+    public final Tick now() {
+        return new Tick(System.currentTimeMillis(), (System.nanoTime() - begunNanos) / 1_000_000);
+    }
+
+    @Override
+    public final void execute(Runnable step) {
+        thread.execute(() -> run(step));
+    }
+
+    /** An executor would drop the failure, and never repeat a periodic task after it. */
+    private void run(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error failure) {
+            onFailure(failure);
+        }
+    }
+
+    @Override
+    public final Logs logs() {
+        return new StoreAdapter(store);
+    }
+
+    @Override
+    public final void onAdmitted() {
+        store.requireMember(id, membership);
+        admitted.complete(null);
+    }
+
+    @Override
+    public final void onFailure(Throwable cause) {
+        if (now().uptime() < warnAt) return;
+        warnAt = now().uptime() + WARNING_MILLIS;
+        LOG.warn("The members of the store cannot be read or changed; this is repeated: {}", cause.toString());
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,70 @@
+package dev.parvi.runtime.membership;
+
+import dev.parvi.entity.delivery.Tick;
+import dev.parvi.entity.ownership.Quorums;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.UnusableStore;
+import dev.parvi.protobuf.StoreMember;
+import java.security.SecureRandom;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Makes a process that is no node the only member of a store. Nodes that start meanwhile wait until it is closed. */
+public final class SoleWriter extends MembershipThread {
+    private static final long START_SECONDS_MAX = 60;
+
+    private SoleWriter(EventStore store, long id) {
+        super(store, StoreMember.newBuilder().setId(id).build(), "", Quorums.ONE);
+    }
+
+    /** Throws {@link UnusableStore} if nodes or another import use the store. Takes ten seconds if some have ended without leaving it. */
+    public static SoleWriter of(EventStore store) {
+        var id = new SecureRandom().nextLong();
+        var writer = new SoleWriter(store, id);
+        writer.start();
+        try {
+            var roster = writer.membership()
+                    .found()
+                    .orTimeout(START_SECONDS_MAX, TimeUnit.SECONDS)
+                    .join();
+            if (roster.has(id)) return writer;
+            writer.close();
+            throw new UnusableStore(
+                    roster.list().getCluster().isEmpty()
+                            ? "another import is running on this store; wait for its end"
+                            : roster.list().getMembersList().stream()
+                                    .map(StoreMember::getAddress)
+                                    .collect(Collectors.joining(
+                                            ", ",
+                                            "nodes are running on this store, and would not see what is imported: ",
+                                            "; stop them first")));
+        } catch (CompletionException late) {
+            writer.close();
+            throw new UnusableStore("the members of the store cannot be read or changed", late);
+        }
+    }
+
+    @Override
+    public View view() {
+        return View.OUTSIDE;
+    }
+
+    @Override
+    public void askForPromise(long node, Tick time) {}
+
+    @Override
+    public boolean hasEnded(StoreMember member) {
+        return false;
+    }
+
+    /** The store refuses the next write, which reports it. */
+    @Override
+    public void onExcluded(String reason) {}
+
+    @Override
+    public void close() {
+        leave().join();
+        super.close();
+    }
+}

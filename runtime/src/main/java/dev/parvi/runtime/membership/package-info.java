@@ -1,0 +1,5 @@
+/** Runs the {@linkplain dev.parvi.entity.ownership roster of the store} in a node or an import: its thread, its clocks and its messages. */
+@NullMarked
+package dev.parvi.runtime.membership;
+
+import org.jspecify.annotations.NullMarked;
