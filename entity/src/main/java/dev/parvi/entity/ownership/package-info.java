@@ -14,7 +14,7 @@
  * <p>An answer is current if the node was still listed at some moment after the request began, and after its events were stored. This is because a
  * node loads no entity while the roster lists a node that its cluster has lost. A read of the roster shows such a moment without any clock.
  *
- * <p>A lease saves this read. A node holds it while nobody can have removed it:
+ * <p>A lease saves this read. A node holds it while no other node can have removed it:
  *
  * <ul>
  *   <li>Every other node has promised, less than a second ago, not to remove it for a little longer than that.
