@@ -29,6 +29,18 @@ class ArchitectureTest {
         rule.check(CLASSES);
     }
 
+    /** The launcher builds with -Dmaven.test.skip, which makes no test jars. A full build leaves them behind, and would hide the failure. */
+    @Test
+    void test_jars_are_dependencies_only_in_profiles() {
+        var poms = REPOSITORY.files().stream().filter(file -> file.path().endsWith("/pom.xml"));
+
+        assertThat(poms)
+                .isNotEmpty()
+                .allSatisfy(pom -> assertThat(pom.text().replaceAll("(?s)<profiles>.*</profiles>", ""))
+                        .as(pom.path())
+                        .doesNotContain("<type>test-jar</type>"));
+    }
+
     @Test
     void every_class_was_checked() {
         var expected = REPOSITORY.files().stream()
