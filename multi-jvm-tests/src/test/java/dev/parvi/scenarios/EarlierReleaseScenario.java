@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Replaces three nodes of an installed earlier release one after the other, while transfers are under way. Each transfer has accounts of its
  * own, and its payer gets enough money for several withdrawals, so the balances show each step that was repeated or left out.
+ * Further clients do not retry, and use the nodes that are ready.
  */
 @Tag("long")
 @EnabledIfSystemProperty(named = EarlierReleaseScenario.FOLDER, matches = ".+")
@@ -53,7 +54,9 @@ class EarlierReleaseScenario {
     private final List<Node> nodes = new CopyOnWriteArrayList<>();
     private final NodeApi api = new NodeApi(() -> anyNode().url, () -> anyNode().managementUrl);
     private final AtomicInteger transfers = new AtomicInteger();
-    private final ExecutorService threads = Executors.newFixedThreadPool(8);
+    private final ExecutorService threads = Executors.newFixedThreadPool(4 * CLIENTS);
+    private final AtomicInteger requests = new AtomicInteger();
+    private final List<String> failures = new CopyOnWriteArrayList<>();
     private volatile boolean isOver;
 
     private record Node(Process process, String url, String managementUrl) {}
@@ -96,8 +99,8 @@ class EarlierReleaseScenario {
         migrate(earlier, store);
         for (var n = 0; n < NODES; n++) nodes.add(start(earlier, store));
         nodes.forEach(EarlierReleaseScenario::awaitReady);
-        var clients = Stream.generate(() -> CompletableFuture.runAsync(this::transfer, threads))
-                .limit(CLIENTS)
+        var clients = IntStream.range(0, 2 * CLIENTS)
+                .mapToObj(n -> CompletableFuture.runAsync(n < CLIENTS ? this::transfer : this::sendOnce, threads))
                 .toList();
         migrate(Release.current(), store);
         for (var n = 0; n < NODES; n++) {
@@ -115,6 +118,9 @@ class EarlierReleaseScenario {
         clients.forEach(CompletableFuture::join);
         api.awaitIdleConsumers();
         checkTransfers();
+        System.out.println("rolling update: " + failures.size() + " of " + requests + " single attempts failed");
+        assertThat(requests).hasValueGreaterThan(TRANSFERS_BETWEEN_STEPS);
+        assertThat(failures).isEmpty();
     }
 
     private void migrate(Release release, List<String> store) throws Exception {
@@ -126,8 +132,15 @@ class EarlierReleaseScenario {
         var management = TestNode.freePort();
         // No node fails here, so a slow one must not be removed.
         var patience = "--set=parvi.node.failure.acceptable-pause=30s";
+        var notice = "--set=parvi.node.drain.notice=5s";
         var arguments = concat(
-                store, "run", "--stop-with-parent", patience, "--port=" + port, "--management-port=" + management);
+                store,
+                "run",
+                "--stop-with-parent",
+                patience,
+                notice,
+                "--port=" + port,
+                "--management-port=" + management);
         var process = release.start(folder.resolve("node-" + port + ".log"), arguments);
         return new Node(process, "http://127.0.0.1:" + port, "http://127.0.0.1:" + management);
     }
@@ -140,8 +153,34 @@ class EarlierReleaseScenario {
         eventually()
                 .atMost(TestNode.START_MAX)
                 .failFast("the node has ended", () -> !node.process.isAlive())
-                .until(() ->
-                        TestNode.send("GET", node.managementUrl + "/ready", "").statusCode() == 200);
+                .until(() -> isReady(node));
+    }
+
+    private static boolean isReady(Node node) {
+        try {
+            return TestNode.send("GET", node.managementUrl + "/ready", "").statusCode() == 200;
+        } catch (IOException notListening) {
+            return false;
+        }
+    }
+
+    /** Sends deposits and queries, each once. */
+    private void sendOnce() {
+        while (!isOver) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+            var node = anyNode();
+            if (!isReady(node)) continue;
+            var number = requests.getAndIncrement();
+            var account = node.url + "/account/once-" + number % 41;
+            try {
+                var answer = number % 2 == 0
+                        ? TestNode.send("POST", account + "/deposit", "{\"amount\":1}", "Idempotency-Key", "k" + number)
+                        : TestNode.send("GET", account, "");
+                if (answer.statusCode() != 200) failures.add(account + ": " + answer.body());
+            } catch (IOException failure) {
+                failures.add(account + ": " + failure);
+            }
+        }
     }
 
     private Node anyNode() {

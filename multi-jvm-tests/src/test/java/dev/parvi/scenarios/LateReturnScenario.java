@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A frozen node resumes shortly before the split-brain resolver decides. The leader hears from it in time, but the third node does not,
+ * A frozen node resumes shortly before its removal. The leader hears from it in time, but the third node does not,
  * because it pauses for less than {@code acceptable-pause}.
  */
 @Tag("long")

@@ -3,6 +3,7 @@ package dev.parvi.scenarios;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.parvi.samples.bank.Account;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -42,12 +43,12 @@ class MixedReleasesScenario {
         second = release(dev.parvi.scenarios.release2.Ledger.class);
     }
 
-    /** Creates a jar that only names its entity class. The class itself is on the class path. */
-    private Path release(Class<?> entity) throws IOException {
-        var jars = Files.createDirectory(folder.resolve(entity.getPackageName()));
+    /** Creates a jar that only names its entity classes. The classes themselves are on the class path. */
+    private Path release(Class<?>... entities) throws IOException {
+        var jars = Files.createTempDirectory(folder, "release");
         try (var jar = new JarOutputStream(Files.newOutputStream(jars.resolve("ledger.jar")))) {
             jar.putNextEntry(new JarEntry("META-INF/services/dev.parvi.entity.Entity"));
-            jar.write(entity.getName().getBytes(StandardCharsets.UTF_8));
+            for (var entity : entities) jar.write((entity.getName() + "\n").getBytes(StandardCharsets.UTF_8));
         }
         return jars;
     }
@@ -89,6 +90,19 @@ class MixedReleasesScenario {
             assertThat(doubled.body()).isEqualTo(total(2 * client.acknowledged));
         }
         System.out.println("rolling upgrade: " + acknowledged + " acknowledged, each applied once");
+    }
+
+    /** The coordinator of the type runs on the oldest node, which an update replaces only after the new nodes are ready. */
+    @Tag("long")
+    @Test
+    void a_node_that_adds_a_type_is_ready_before_the_type_has_a_coordinator() throws IOException {
+        nodes.add(start(first).awaitReady());
+        nodes.add(start(release(dev.parvi.scenarios.release1.Ledger.class, Account.class))
+                .awaitReady());
+
+        nodes.get(0).terminate();
+
+        assertThat(new Bank(nodes.get(1)).balance("a")).isZero();
     }
 
     /** A node that cannot read an event must not skip it. */

@@ -10,7 +10,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 class OneClusterScenario {
     private static final String CONTROL = "unfenced:";
+    private static final int REFUSED = 3;
     private static final int REMOVED = 5;
 
     @TempDir
@@ -64,6 +68,59 @@ class OneClusterScenario {
         assertThat(answersAfterReplacement(CONTROL)).contains("{\"balance\":\"1\"}");
     }
 
+    @Tag("long")
+    @Test
+    void an_import_is_refused_while_a_node_runs() throws Exception {
+        var bank = importUnderNode("", REFUSED);
+
+        assertThat(bank.get("/account/a/events").body()).doesNotContain("deposited");
+    }
+
+    @Tag("long")
+    @Test
+    void without_a_common_roster_a_node_does_not_see_an_import() throws Exception {
+        var bank = importUnderNode(CONTROL, 0);
+
+        assertThat(bank.get("/account/a/events").body()).contains("deposited");
+        assertThat(bank.balance("a")).isZero();
+    }
+
+    /** The roster of the copy lists the first node, which is alive, but uses the original. */
+    @Tag("long")
+    @Test
+    void a_node_on_a_copy_of_the_database_founds_a_cluster_of_its_own() throws SQLException {
+        var original = new Bank(start(""));
+        original.deposit("a", 1);
+        try (var connection = DriverManager.getConnection("jdbc:" + store("shared.db"));
+                var copy = connection.prepareStatement("VACUUM INTO ?")) {
+            copy.setString(1, folder.resolve("copy.db").toString());
+            copy.execute();
+        }
+
+        var restored = new Bank(startOn(store("copy.db")));
+        restored.deposit("a", 100);
+
+        assertThat(List.of(original.balance("a"), restored.balance("a"))).containsExactly(1L, 101L);
+    }
+
+    /** Imports an account that the running node has in memory, without events. */
+    private Bank importUnderNode(String control, int exitCode) throws Exception {
+        var log = folder.resolve("transfer.log");
+        var backup = folder.resolve("backup.parvi").toString();
+        var source = startOn(store("source.db"));
+        new Bank(source).deposit("a", 100);
+        Release.current().run(log, List.of("export", backup, "--store", store("source.db")));
+        assertThat(log).as("the roster is not exported").content().contains("Exported 1 entit");
+        source.kill();
+        var bank = new Bank(start(control));
+        assertThat(bank.balance("a")).isZero();
+
+        var importing = Release.current().start(log, List.of("import", backup, "--store", store("shared.db")));
+
+        assertThat(importing.waitFor()).as(Files.readString(log)).isEqualTo(exitCode);
+        return bank;
+    }
+
     private List<Long> balancesAfterTwoDeposits(String control) {
         var first = new Bank(start(control));
         first.deposit("a", 1);
@@ -98,11 +155,19 @@ class OneClusterScenario {
                 .toList();
     }
 
+    private String store(String file) {
+        return "sqlite:" + folder.resolve(file);
+    }
+
     private ProcessNode start(String control) {
+        return startOn(control + store("shared.db"));
+    }
+
+    private ProcessNode startOn(String store) {
         var node = TestNode.start(
                 folder.resolve("node-" + nodes.size()),
                 "--store",
-                control + "sqlite:" + folder.resolve("shared.db"),
+                store,
                 "--set",
                 "parvi.node.cluster=one",
                 "--set",

@@ -24,7 +24,7 @@ final class ScatteredNodes implements AutoCloseable {
     private final Path folder;
     private final Map<String, String> environment;
     private final List<String> settings;
-    private final List<TestNode> nodes = new ArrayList<>();
+    private final List<ProcessNode> nodes = new ArrayList<>();
 
     private ScatteredNodes(Path folder, Map<String, String> environment, List<String> settings) {
         this.folder = folder;
@@ -55,7 +55,7 @@ final class ScatteredNodes implements AutoCloseable {
         return node;
     }
 
-    TestNode get(int number) {
+    ProcessNode get(int number) {
         return nodes.get(number);
     }
 
@@ -103,15 +103,27 @@ final class ScatteredNodes implements AutoCloseable {
                 .contains("\"state\":\"Up\"");
     }
 
+    /** Starts the nodes that have ended again, as a supervisor does, and returns their number. */
+    int restartEnded() {
+        var ended = nodes.stream().filter(node -> !node.isAlive()).count();
+        nodes.replaceAll(node -> node.isAlive() ? node : node.restart());
+        return Math.toIntExact(ended);
+    }
+
     private static Set<String> members(TestNode node) {
+        return Set.copyOf(addresses(node));
+    }
+
+    /** Returns the address of the node, and then those of all members, the oldest first. */
+    static List<String> addresses(TestNode node) {
         try {
             return MEMBER.matcher(TestNode.send("GET", node.managementUrl() + "/status", "")
                             .body())
                     .results()
                     .map(found -> found.group(1))
-                    .collect(Collectors.toSet());
+                    .toList();
         } catch (IOException unavailable) {
-            return Set.of();
+            return List.of();
         }
     }
 }

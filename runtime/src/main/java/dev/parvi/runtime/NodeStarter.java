@@ -23,7 +23,6 @@ import dev.parvi.runtime.membership.NodeMembership;
 import dev.parvi.runtime.watch.LocalNode;
 import dev.parvi.runtime.watch.PeriodicTask;
 import dev.parvi.runtime.watch.ProcessCrashDetector;
-import dev.parvi.runtime.watch.ReturnDetector;
 import dev.parvi.runtime.watch.StaleLockBreaker;
 import dev.parvi.runtime.watch.TcpFailureDetector;
 import dev.parvi.sharding.ShardedEntities;
@@ -78,7 +77,7 @@ final class NodeStarter {
         this.entities = components.entities();
         this.httpServer = components.httpServer();
         var address = cluster.selfMember().address().toString();
-        this.readiness = new Readiness(up::isDone, entities::askThroughShard, address, settings);
+        this.readiness = new Readiness(up::isDone, entities, address, settings);
         this.shutdown =
                 new GracefulShutdown(system, settings, readiness, entities, httpServer, components.inStore()::leave);
         this.termination = new NodeTermination(system, components.management());
@@ -242,7 +241,7 @@ final class NodeStarter {
                 components.contactPoint(), self.address().toString(), self.longUid()));
     }
 
-    /** Starts the detectors of lost and returning nodes, and then the connectors and the consumers, as soon as the node is a member. */
+    /** Starts the detectors of lost and slow nodes, and then the connectors and the consumers, as soon as the node is a member. */
     private void startWhenUp(
             MemberDirectory directory,
             List<EntityType<?, ?>> types,
@@ -252,7 +251,6 @@ final class NodeStarter {
         cluster.registerOnMemberUp(() -> {
             var ports = TcpFailureDetector.start(system, settings.outboundHost());
             termination.thenRun(ports::close);
-            ReturnDetector.start(system);
         });
         whenAdmitted(() -> {
             up.complete(null);

@@ -1,10 +1,12 @@
 package dev.parvi.runtime;
 
-import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.node.v1.LookRequest;
+import dev.parvi.sharding.ShardedEntities;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -12,12 +14,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Determines whether this node should receive requests: it is a member, it is not draining, and an entity responds. A node that was ready
+ * Determines whether this node should receive requests: it is a member, it is not draining, and the shard coordinators and an entity respond. A node that was ready
  * tolerates a failover of other nodes: it remains ready until entities have not responded for the duration of the tolerance.
  */
 final class Readiness {
+    /** Lets the requests reach their own time limits, which give the better reasons. */
+    private static final Duration GRACE = Duration.ofMillis(200);
+
     private final BooleanSupplier isMember;
-    private final EntityClient entities;
+    private final ShardedEntities entities;
     private final String probeId;
     private final Duration timeout;
     private final Duration tolerance;
@@ -25,7 +30,7 @@ final class Readiness {
     private volatile boolean hasAnswered;
     private volatile long answeredNanos;
 
-    Readiness(BooleanSupplier isMember, EntityClient entities, String probeId, NodeSettings settings) {
+    Readiness(BooleanSupplier isMember, ShardedEntities entities, String probeId, NodeSettings settings) {
         this.isMember = isMember;
         this.entities = entities;
         this.probeId = probeId;
@@ -38,7 +43,7 @@ final class Readiness {
         isDraining = true;
     }
 
-    /** Checks whether the node is ready. Blocks for at most the timeout of one request. */
+    /** Checks whether the node is ready. Blocks for about the timeout of one request. */
     Verdict check() {
         if (isDraining) return Verdict.notReady("the node is draining");
         if (!isMember.getAsBoolean()) return Verdict.notReady("the node is not yet a member of the cluster");
@@ -67,21 +72,28 @@ final class Readiness {
                 "",
                 "");
         try {
-            return entities.ask(command)
-                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .fold(
-                            completed -> Verdict.READY,
-                            rejection -> Verdict.notReady("the probe was refused: " + rejection.message()),
-                            notServing -> Verdict.notReady("entities do not answer: " + notServing.reason()),
-                            unknown -> Verdict.notReady("entities do not answer: " + unknown.reason()));
+            var verdict = entities.askThroughShard(command)
+                    .thenCombineAsync(entities.unroutedTypes(timeout), Readiness::verdict, Runnable::run);
+            return verdict.get(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            return Verdict.notReady("an entity did not answer within " + timeout.toMillis() + " ms");
+            return Verdict.notReady(
+                    "an entity or a shard coordinator did not answer within " + timeout.toMillis() + " ms");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Verdict.notReady("the check was interrupted");
         } catch (ExecutionException e) {
             return Verdict.notReady("the probe failed: " + e.getCause());
         }
+    }
+
+    private static Verdict verdict(CommandOutcome probe, List<String> unrouted) {
+        if (!unrouted.isEmpty())
+            return Verdict.notReady("no shard coordinator answers this node for " + String.join(", ", unrouted));
+        return probe.fold(
+                completed -> Verdict.READY,
+                rejection -> Verdict.notReady("the probe was refused: " + rejection.message()),
+                notServing -> Verdict.notReady("entities do not answer: " + notServing.reason()),
+                unknown -> Verdict.notReady("entities do not answer: " + unknown.reason()));
     }
 
     /** The result of a check, with the reason if the node is not ready. */

@@ -147,6 +147,11 @@ public final class ShardedEntities implements EntityClient {
         return ask(command, null);
     }
 
+    /** Completes with the types for which this node cannot find shards. The time limit applies to each of two requests. */
+    public CompletableFuture<List<String>> unroutedTypes(Duration timeout) {
+        return new Registrations(system, regions).missing(timeout);
+    }
+
     private CompletableFuture<CommandOutcome> ask(EntityCommand command, @Nullable LiveEntity entity) {
         var region = regions.get(command.type().name());
         if (region == null) return notServing("this node does not run entities of type " + command.type());

@@ -17,8 +17,29 @@ final class PortEvidence<N> {
     static final int REFUSALS = 2;
     static final int SILENCES = 3;
 
+    /** Half of the accept queue of a cluster port. All observers of a node share it, and there are as many as nodes that each observes. */
+    private static final int CONNECTIONS = 50;
+
     private final Map<N, Integer> refusals = new HashMap<>();
     private final Map<N, Integer> silences = new HashMap<>();
+    private final Map<N, Quiet> quiet = new HashMap<>();
+
+    /** The number of rounds since a node gave this answer. */
+    private record Quiet(long lastAnswer, int rounds) {}
+
+    /**
+     * Returns whether the port of a node is tried in this round; otherwise it counts as accepting. A paused process leaves each connection in the
+     * accept queue of its port, and a full queue looks like a lost host. Once it is half full, the pauses between handshakes therefore double.
+     *
+     * @param lastAnswer changes whenever the process answers
+     */
+    boolean isDue(N node, long lastAnswer) {
+        var before = quiet.get(node);
+        var rounds = before == null || before.lastAnswer != lastAnswer ? 0 : before.rounds + 1;
+        quiet.put(node, new Quiet(lastAnswer, rounds));
+        var hasAccepted = !refusals.containsKey(node) && !silences.containsKey(node);
+        return !hasAccepted || rounds < CONNECTIONS / quiet.size() || Integer.bitCount(rounds) == 1;
+    }
 
     /** Discards all observations after a pause of this process, because they are not reliable. */
     void forget() {
@@ -34,6 +55,7 @@ final class PortEvidence<N> {
      * @param all the number of nodes
      */
     Set<N> evaluate(Map<N, Answer> answers, Set<N> missed, int all) {
+        quiet.keySet().retainAll(answers.keySet());
         count(refusals, answers, Answer.REFUSED);
         count(silences, answers, Answer.NONE);
         var gone = new HashSet<N>();

@@ -4,23 +4,20 @@ import dev.parvi.runtime.watch.Handshakes.Answer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Removes nodes whose ports show that they are lost, before the split-brain resolver's waiting time ends. Nodes whose machines still accept
- * connections are left to the resolver: they may be frozen, starved or collecting garbage, and recover.
+ * connections are left to {@link DelayDetector}: they may be frozen, starved or collecting garbage, and recover.
  */
 public final class TcpFailureDetector {
     private static final Logger LOG = LoggerFactory.getLogger(TcpFailureDetector.class);
@@ -33,23 +30,22 @@ public final class TcpFailureDetector {
      */
     private static final int WATCHED_MAX = 9;
 
-    private static final Collection<MemberStatus> LISTENING =
-            List.of(MemberStatus.joining(), MemberStatus.weaklyUp(), MemberStatus.up(), MemberStatus.leaving());
-
     private final Cluster cluster;
     private final ActorSystem system;
     private final Handshakes handshakes;
     private final PortEvidence<UniqueAddress> evidence = new PortEvidence<>();
+    private final DelayEvidence<Long> delays;
     private long lastCheckNanos = System.nanoTime();
 
     private TcpFailureDetector(ActorSystem system, Handshakes handshakes) {
         this.cluster = Cluster.get(system);
         this.system = system;
         this.handshakes = handshakes;
+        this.delays = DelayDetector.start(system);
     }
 
     /**
-     * Starts to observe the other members.
+     * Starts to observe the ports of the other members, and how fast these answer.
      *
      * @param fromHost the local address for connections, or an empty string
      */
@@ -69,13 +65,18 @@ public final class TcpFailureDetector {
 
     private void evaluate(List<Member> watched) throws IOException {
         var ports = new HashMap<UniqueAddress, InetSocketAddress>();
-        watched.forEach(member -> ports.put(member.uniqueAddress(), port(member)));
-        var answered = handshakes.with(ports.values());
         var answers = new HashMap<UniqueAddress, Answer>();
+        for (var member : watched) {
+            var node = member.uniqueAddress();
+            if (evidence.isDue(node, delays.lastAnswer(node.longUid()))) ports.put(node, port(member));
+            else answers.put(node, Answer.ACCEPTED);
+        }
+        var answered = handshakes.with(ports.values());
         ports.forEach((node, port) -> answers.put(node, answered.getOrDefault(port, Answer.NONE)));
         var missed = new HashSet<UniqueAddress>();
         cluster.state().getUnreachable().forEach(member -> missed.add(member.uniqueAddress()));
-        var gone = evidence.evaluate(answers, missed, others().size() + 1);
+        var gone = evidence.evaluate(
+                answers, missed, Departures.candidates(cluster).size() + 1);
         watched.stream().filter(member -> gone.contains(member.uniqueAddress())).forEach(member -> {
             var why = answers.get(member.uniqueAddress()) == Answer.REFUSED
                     ? "its port refuses connections"
@@ -87,19 +88,11 @@ public final class TcpFailureDetector {
 
     /** Returns the next members after this node, wrapping around at the end. */
     private List<Member> watched() {
-        var others = others();
+        var others = Departures.candidates(cluster);
         var self = cluster.selfMember();
         var behind = others.stream().filter(other -> Member.ordering().compare(other, self) > 0);
         var before = others.stream().filter(other -> Member.ordering().compare(other, self) < 0);
         return Stream.concat(behind, before).limit(WATCHED_MAX).toList();
-    }
-
-    private List<Member> others() {
-        return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-                .filter(member -> LISTENING.contains(member.status()))
-                .filter(member -> !member.uniqueAddress().equals(cluster.selfUniqueAddress()))
-                .sorted(Member.ordering()::compare)
-                .toList();
     }
 
     private static InetSocketAddress port(Member member) {

@@ -9,12 +9,20 @@
  * <ul>
  *   <li>refused twice: the process is gone, and the node is removed at once;
  *   <li>no answer three times, and missed by the failure detector: the host is unreachable, and the node is removed at once;
- *   <li>accepted, but missed: the process may come back, and the split-brain resolver waits for {@code stable-after}. If it comes back,
- *       {@link dev.parvi.runtime.watch.ReturnDetector} gives all nodes the same time again to notice that.
+ *   <li>accepted: the process may come back.
  * </ul>
  *
- * <p>A node is removed this way only if more than half of the nodes remain. Requests that were waiting for it are then sent again under their
- * keys. A wrong removal costs time, not data: the store refuses writes of an owner that has been replaced.
+ * <p>{@link dev.parvi.runtime.watch.DelayDetector} removes a node that has been paused or slow for too long. Pekko alone handles both badly:
+ *
+ * <ul>
+ *   <li>Heartbeats that are all late by the same time look healthy. But a shard coordinator allocates nothing until all nodes have confirmed its
+ *       last change within {@code acceptable-pause}. A smaller quorum could lose an allocation, and give an entity two owners.
+ *   <li>Until all observers have heard from a node that resumes, it looks like a node with a broken link, and the split-brain resolver removes both
+ *       ends of such links. The resolver is therefore delayed while a node is late for a majority, and its time starts when that node resumes.
+ * </ul>
+ *
+ * <p>A node is removed in these ways only if more than half of the nodes remain; the resolver decides all other cases. Requests that were waiting
+ * for the node are then sent again under their keys. A wrong removal costs time, not data: the store refuses the writes of a removed node.
  */
 @NullMarked
 package dev.parvi.runtime.watch;

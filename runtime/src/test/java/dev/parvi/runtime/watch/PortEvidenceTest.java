@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.runtime.watch.Handshakes.Answer;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PortEvidenceTest {
@@ -41,6 +42,23 @@ class PortEvidenceTest {
         var frozen = Map.of("B", Answer.ACCEPTED, "C", Answer.ACCEPTED);
         for (var round = 0; round < 100; round++)
             assertThat(evidence.evaluate(frozen, Set.of("B"), 3)).isEmpty();
+    }
+
+    @Test
+    void a_node_that_is_paused_for_an_hour_gets_few_connections() {
+        evidence.isDue("C", 7);
+        var connections = IntStream.range(0, 9_000).filter(round -> evidence.isDue("B", 7));
+
+        assertThat(connections.count()).as("of each of two observers").isEqualTo(34);
+        assertThat(evidence.isDue("B", 8)).as("after the next answer").isTrue();
+    }
+
+    @Test
+    void a_port_that_has_not_accepted_is_tried_in_each_round() {
+        for (var round = 0; round < 100; round++) {
+            assertThat(evidence.isDue("B", 7)).isTrue();
+            evidence.evaluate(Map.of("B", Answer.NONE, "C", Answer.ACCEPTED), Set.of(), 3);
+        }
     }
 
     @Test

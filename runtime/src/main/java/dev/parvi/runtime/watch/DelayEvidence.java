@@ -1,0 +1,109 @@
+package dev.parvi.runtime.watch;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Determines the nodes that answer too late, or not at all. A node is <i>late</i> while its answers take longer than the acceptable pause. Its time
+ * runs only while a majority of the nodes agrees, and none of these is late itself. One slow link, a slow observer, or a cluster that is busy as a
+ * whole therefore removes no node.
+ *
+ * <p>Times are in {@link System#nanoTime()}. Thread-safe.
+ *
+ * @param <N> the type that identifies a node
+ */
+final class DelayEvidence<N> {
+    /** The interval of requests, reports and evaluations. */
+    static final Duration ROUND = Duration.ofMillis(250);
+
+    private final long pauseNanos;
+    private final long toleranceNanos;
+    private final Map<N, Peer> peers = new HashMap<>();
+    private long evaluated;
+
+    /** @param tolerance how long a node may be late */
+    DelayEvidence(Duration acceptablePause, Duration tolerance) {
+        this.pauseNanos = acceptablePause.toNanos();
+        this.toleranceNanos = tolerance.toNanos();
+    }
+
+    synchronized void onAnswer(N node, long requested, long now) {
+        var peer = peers.get(node);
+        if (peer == null || requested - peer.requested < 0) return;
+        peer.requested = requested;
+        peer.wasSlow = now - requested > pauseNanos;
+    }
+
+    /** @param late the nodes that are late for the observer */
+    synchronized void onReport(N observer, Set<N> late, long now) {
+        var peer = peers.get(observer);
+        if (peer == null) return;
+        peer.report = late;
+        peer.reported = now;
+    }
+
+    /** Returns a number that changes with each new answer of the node. */
+    synchronized long lastAnswer(N node) {
+        var peer = peers.get(node);
+        return peer == null ? 0 : peer.requested;
+    }
+
+    /** @param others all nodes except this one */
+    synchronized Verdict<N> evaluate(Set<N> others, long now) {
+        peers.keySet().retainAll(others);
+        others.forEach(node -> peers.computeIfAbsent(node, added -> new Peer(now)));
+        var verdict = new Verdict<N>(new HashSet<>(), new HashSet<>(), new HashSet<>());
+        peers.forEach((node, peer) -> {
+            if (!peer.isLate(now)) {
+                peer.lateNanos = 0;
+                return;
+            }
+            verdict.late.add(node);
+            if (!isAgreed(node, now)) return;
+            verdict.suspected.add(node);
+            peer.lateNanos += now - evaluated;
+            if (peer.lateNanos > toleranceNanos) verdict.lost.add(node);
+        });
+        evaluated = now;
+        return verdict;
+    }
+
+    private boolean isAgreed(N node, long now) {
+        var witnesses =
+                peers.values().stream().filter(peer -> peer.confirms(node, now)).count();
+        return (witnesses + 1) * 2 > peers.size() + 1;
+    }
+
+    /**
+     * @param late the nodes that are late for this one
+     * @param suspected those that are late for a majority
+     * @param lost those that have been so for too long
+     */
+    record Verdict<N>(Set<N> late, Set<N> suspected, Set<N> lost) {}
+
+    private final class Peer {
+        /** The time of the newest request that the node has answered. */
+        private long requested;
+
+        private boolean wasSlow;
+        private long lateNanos;
+        private Set<N> report = Set.of();
+        private long reported;
+
+        Peer(long now) {
+            requested = now;
+        }
+
+        /** The first request without an answer is a round younger than the last one with an answer, and rounds may start late. */
+        boolean isLate(long now) {
+            return wasSlow || now - requested > pauseNanos + 2 * ROUND.toNanos();
+        }
+
+        boolean confirms(N node, long now) {
+            return !isLate(now) && report.contains(node) && now - reported <= pauseNanos + ROUND.toNanos();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package dev.parvi.runtime.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The observer is node A. Times are in rounds: the acceptable pause has 8, and the tolerance 16. */
+class DelayEvidenceTest {
+    private static final long ROUND = DelayEvidence.ROUND.toNanos();
+    private static final int NEVER = 10_000;
+    private static final Map<String, Set<String>> B_REPORTS_C = Map.of("B", Set.of("C"));
+
+    private final DelayEvidence<String> evidence =
+            new DelayEvidence<>(Duration.ofNanos(8 * ROUND), Duration.ofNanos(16 * ROUND));
+    private long now = Long.MAX_VALUE - 20 * ROUND;
+
+    @Test
+    void a_silent_node_is_suspected_after_the_pause_and_lost_after_the_tolerance() {
+        var verdicts = run(28, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
+
+        assertThat(verdicts.subList(0, 11)).allMatch(verdict -> verdict.late().isEmpty());
+        assertThat(verdicts.subList(11, 27))
+                .allMatch(verdict -> verdict.suspected().equals(Set.of("C"))
+                        && verdict.lost().isEmpty());
+        assertThat(verdicts.get(27).lost()).containsExactly("C");
+    }
+
+    @Test
+    void a_node_whose_answers_are_all_a_little_late_is_lost() {
+        assertThat(last(run(28, Map.of("B", 0, "C", 9), B_REPORTS_C)).lost()).containsExactly("C");
+    }
+
+    @Test
+    void answers_within_the_pause_are_not_late() {
+        assertThat(run(100, Map.of("B", 0, "C", 8), B_REPORTS_C))
+                .allMatch(verdict -> verdict.late().isEmpty());
+    }
+
+    @Test
+    void one_slow_link_makes_no_node_suspected() {
+        var verdicts = run(100, Map.of("B", 0, "C", 12), Map.of());
+
+        assertThat(last(verdicts).late()).containsExactly("C");
+        assertThat(verdicts).allMatch(verdict -> verdict.suspected().isEmpty());
+    }
+
+    @Test
+    void the_report_of_a_late_node_does_not_count() {
+        assertThat(run(100, Map.of("B", 12, "C", 12), Map.of("B", Set.of("C"), "C", Set.of("B"))))
+                .allMatch(verdict -> verdict.suspected().isEmpty());
+    }
+
+    @Test
+    void a_report_expires() {
+        run(12, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
+
+        assertThat(run(100, Map.of("B", 0, "C", NEVER), Map.of()))
+                .allMatch(verdict -> verdict.lost().isEmpty());
+    }
+
+    @Test
+    void half_of_the_nodes_are_no_majority() {
+        assertThat(run(100, Map.of("B", 0, "C", NEVER, "D", NEVER), Map.of("B", Set.of("C", "D"))))
+                .allMatch(verdict -> verdict.suspected().isEmpty());
+    }
+
+    @Test
+    void the_time_of_a_node_continues_after_a_witness_was_late() {
+        run(20, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
+        now += 100 * ROUND;
+        assertThat(evidence.evaluate(Set.of("B", "C"), now).suspected()).isEmpty();
+
+        var verdicts = run(8, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
+
+        assertThat(verdicts.get(6).lost()).isEmpty();
+        assertThat(verdicts.get(7).lost()).containsExactly("C");
+    }
+
+    @Test
+    void a_node_that_has_recovered_gets_its_whole_time_again() {
+        for (var pauses = 0; pauses < 3; pauses++) {
+            assertThat(run(26, Map.of("B", 0, "C", NEVER), B_REPORTS_C))
+                    .allMatch(verdict -> verdict.lost().isEmpty());
+            assertThat(last(run(1, Map.of("B", 0, "C", 0), B_REPORTS_C)).late()).isEmpty();
+        }
+    }
+
+    /** Returns the verdict of each round, in which the nodes answer with these delays and send these reports. */
+    private List<DelayEvidence.Verdict<String>> run(
+            int rounds, Map<String, Integer> delays, Map<String, Set<String>> reports) {
+        var verdicts = new ArrayList<DelayEvidence.Verdict<String>>();
+        for (var round = 0; round < rounds; round++) {
+            now += ROUND;
+            delays.forEach((node, delay) -> evidence.onAnswer(node, now - delay * ROUND, now));
+            reports.forEach((node, late) -> evidence.onReport(node, late, now));
+            verdicts.add(evidence.evaluate(delays.keySet(), now));
+        }
+        return verdicts;
+    }
+
+    private static <T> T last(List<T> all) {
+        return all.get(all.size() - 1);
+    }
+}

@@ -1,0 +1,72 @@
+package dev.parvi.sharding;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.sharding.ShardRegion;
+import org.apache.pekko.pattern.Patterns;
+
+/** Checks that this node can route to entities of each type. The reply of one entity does not show it, because regions remember where shards are. */
+final class Registrations {
+    private final ActorSystem system;
+    private final Map<String, ActorRef> regions;
+
+    Registrations(ActorSystem system, Map<String, ActorRef> regions) {
+        this.system = system;
+        this.regions = new TreeMap<>(regions);
+    }
+
+    /** Completes with the types whose coordinator does not confirm in time that it has registered this node. */
+    CompletableFuture<List<String>> missing(Duration timeout) {
+        var missing = CompletableFuture.<List<String>>completedFuture(List.of());
+        for (var type : regions.entrySet())
+            missing = missing.thenCombineAsync(
+                    isRegistered(type.getValue(), timeout),
+                    (types, isRegistered) -> isRegistered ? types : with(types, type.getKey()),
+                    system.dispatcher());
+        return missing;
+    }
+
+    private CompletionStage<Boolean> isRegistered(ActorRef region, Duration timeout) {
+        var self = Cluster.get(system).selfAddress();
+        return Patterns.ask(region, ShardRegion.getCurrentRegionsInstance(), timeout)
+                .thenComposeAsync(
+                        reply -> ((ShardRegion.CurrentRegions) reply)
+                                        .getRegions()
+                                        .contains(self)
+                                ? CompletableFuture.completedFuture(true)
+                                : isNewType(region, timeout),
+                        system.dispatcher())
+                .exceptionallyAsync(late -> false, system.dispatcher());
+    }
+
+    /** A type that a rolling update adds has no coordinator until the oldest node is replaced. The update waits for ready nodes to get there. */
+    private CompletionStage<Boolean> isNewType(ActorRef region, Duration timeout) {
+        var oldest = StreamSupport.stream(
+                        Cluster.get(system).state().getMembers().spliterator(), false)
+                .filter(member -> member.status().equals(MemberStatus.up()))
+                .min(Member.ageOrdering())
+                .orElseThrow();
+        var there = system.actorSelection(oldest.address() + region.path().toStringWithoutAddress());
+        return Patterns.ask(there, new Identify(""), timeout)
+                .thenApplyAsync(reply -> ((ActorIdentity) reply).getActorRef().isEmpty(), system.dispatcher());
+    }
+
+    private static List<String> with(List<String> types, String type) {
+        var all = new ArrayList<>(types);
+        all.add(type);
+        return all;
+    }
+}
