@@ -19,12 +19,13 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 class SlowNodeScenario {
     private static final String QUIET = "parvi.node.consumers=off";
+    private static final String PAUSE = "parvi.node.failure.acceptable-pause=5s";
     private static final Duration WITHIN = Duration.ofSeconds(90);
     private static final int REMOVED = 5;
 
     /** Heartbeats that are all delayed by the same time do not make a node unreachable, so the delay grows in steps that they tolerate. */
     @Test
-    @ClusterTest(needs = Needs.NETWORK, settings = QUIET)
+    @ClusterTest(needs = Needs.NETWORK, settings = {QUIET, PAUSE})
     void a_node_that_answers_later_than_the_acceptable_pause_is_removed(TestCluster cluster) throws IOException {
         var slow = youngest(cluster);
         for (var seconds : List.of(2, 4, 6)) {
@@ -36,12 +37,15 @@ class SlowNodeScenario {
 
         await().atMost(WITHIN).until(() -> !cluster.node(slow).isAlive());
         assertThat(cluster.node(slow).exitCode()).isEqualTo(REMOVED);
-        assertThat(cluster.nodes()).filteredOn(TestNode::isAlive).hasSize(2);
+        assertThat(cluster.nodes())
+                .filteredOn(TestNode::isAlive)
+                .hasSize(2)
+                .anyMatch(node -> node.logged().contains("it answers later than"));
     }
 
     @Tag("long")
     @Test
-    @ClusterTest(needs = Needs.NETWORK, settings = QUIET)
+    @ClusterTest(needs = Needs.NETWORK, settings = {QUIET, PAUSE})
     void a_node_that_answers_within_the_acceptable_pause_stays_and_blocks_no_shard(TestCluster cluster)
             throws IOException {
         var slow = youngest(cluster);
@@ -53,7 +57,7 @@ class SlowNodeScenario {
 
     @Tag("long")
     @Test
-    @ClusterTest(needs = Needs.NETWORK, settings = QUIET)
+    @ClusterTest(needs = Needs.NETWORK, settings = {QUIET, PAUSE})
     void one_slow_link_removes_no_node(TestCluster cluster) {
         for (var seconds : List.of(2, 4, 6)) {
             cluster.apply(Fault.delay("B", "C", Duration.ofSeconds(seconds), Duration.ofSeconds(seconds)));
@@ -70,7 +74,7 @@ class SlowNodeScenario {
     @Test
     @ClusterTest(
             needs = Needs.NETWORK,
-            settings = {QUIET, "pekko.cluster.sharding.updating-state-timeout=1s", "parvi.node.readiness.tolerance=1s"})
+            settings = {QUIET, PAUSE, "pekko.cluster.sharding.updating-state-timeout=1s", "parvi.node.readiness.tolerance=1s"})
     void nodes_whose_coordinator_is_blocked_are_not_ready(TestCluster cluster) throws IOException {
         var slow = youngest(cluster);
         var healthy = other(cluster, slow);
