@@ -10,6 +10,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.simulation.Application;
 import dev.parvi.testkit.simulation.Histories;
@@ -57,6 +58,8 @@ public final class Simulation {
     private Duration horizon = Duration.ofHours(1);
     private UnaryOperator<DeliveryStore> entityStores = UnaryOperator.identity();
     private UnaryOperator<DeliveryStore> workerStores = UnaryOperator.identity();
+    private UnaryOperator<Ownership> ownerships = UnaryOperator.identity();
+    private boolean hasRoster = true;
 
     private Simulation() {}
 
@@ -85,7 +88,7 @@ public final class Simulation {
     }
 
     /**
-     * Sets one action of a client, which each seed calls two to eight times. Its commands are repeated until they have an outcome. It must take all
+     * Sets one action of a client, which each seed calls two to eight times. Its commands and queries are repeated until they have an outcome. It must take all
      * random numbers from its argument, and must not wait for a future.
      */
     public Simulation clients(BiConsumer<EntityClient, RandomGenerator> action) {
@@ -109,6 +112,18 @@ public final class Simulation {
     Simulation stores(UnaryOperator<DeliveryStore> ofEntities, UnaryOperator<DeliveryStore> ofWorkers) {
         entityStores = ofEntities;
         workerStores = ofWorkers;
+        return this;
+    }
+
+    /** Decorates what permits the entities of each node to load and to answer, to show that the simulation finds a fault. */
+    Simulation ownerships(UnaryOperator<Ownership> ofEntities) {
+        ownerships = ofEntities;
+        return this;
+    }
+
+    /** Runs nodes of a release before the roster. Several of them write the same entity, and their answers may be outdated. */
+    Simulation withoutRoster() {
+        hasRoster = false;
         return this;
     }
 
@@ -147,7 +162,9 @@ public final class Simulation {
                 result -> invariant.accept(new World(result)),
                 horizon,
                 entityStores,
-                workerStores));
+                workerStores,
+                ownerships,
+                hasRoster));
     }
 
     private void requireValid(List<EventConsumer<?>> release) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.StepLog;
 import dev.parvi.entity.outcomes.OutcomeLog;
+import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeEntry;
 import dev.parvi.testkit.shop.OrderSteps;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Shows that the simulation can fail: each test takes one mechanism away, and the seeds that pass with it must find the damage. */
 final class BrokenVariantsTest {
+    private static final String OUTDATED = "was acknowledged before it began";
+
     @Test
     void outcomes_without_events_are_not_stored() {
         assertFound("has two outcomes", store -> new ForwardingStore(store) {
@@ -30,6 +33,7 @@ final class BrokenVariantsTest {
         });
     }
 
+    /** The damage needs two writers. With a roster, too few seeds have them. */
     @Test
     void intents_are_not_stored() {
         UnaryOperator<DeliveryStore> broken = store -> new ForwardingStore(store) {
@@ -45,7 +49,7 @@ final class BrokenVariantsTest {
         };
         assertFound(
                 "has another outcome too",
-                SimulationTest.shop().clients(Shop::compete).stores(broken, broken));
+                SimulationTest.shop().withoutRoster().clients(Shop::compete).stores(broken, broken));
     }
 
     @Test
@@ -110,6 +114,54 @@ final class BrokenVariantsTest {
                         return log.startsWith("order/") ? completedFuture(0L) : super.head(log);
                     }
                 }));
+    }
+
+    @Test
+    void answers_do_not_wait_for_the_roster() {
+        assertFound(OUTDATED, SimulationTest.shop().ownerships(BrokenVariantsTest::alwaysCertain));
+    }
+
+    @Test
+    void queries_do_not_wait_for_the_roster() {
+        assertFound(
+                "the query .*" + OUTDATED,
+                SimulationTest.shop().clients(Shop::query).ownerships(BrokenVariantsTest::alwaysCertain));
+    }
+
+    @Test
+    void outcomes_without_events_do_not_wait_for_the_roster() {
+        assertFound(
+                "the command .*" + OUTDATED,
+                SimulationTest.shop().clients(Shop::overdraw).ownerships(BrokenVariantsTest::alwaysCertain));
+    }
+
+    @Test
+    void an_entity_is_loaded_while_its_lost_owner_is_listed() {
+        assertFound(OUTDATED, SimulationTest.shop().clients(Shop::query).ownerships(real -> new Ownership() {
+            @Override
+            public boolean isCertain() {
+                return real.isCertain();
+            }
+
+            @Override
+            public CompletableFuture<Void> confirm() {
+                return real.confirm();
+            }
+        }));
+    }
+
+    private static Ownership alwaysCertain(Ownership real) {
+        return new Ownership() {
+            @Override
+            public boolean isCertain() {
+                return true;
+            }
+
+            @Override
+            public CompletableFuture<Void> awaitTakeOver() {
+                return real.awaitTakeOver();
+            }
+        };
     }
 
     private static void assertFound(String violation, UnaryOperator<DeliveryStore> broken) {

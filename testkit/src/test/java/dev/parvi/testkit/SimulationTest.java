@@ -35,6 +35,20 @@ final class SimulationTest {
     }
 
     @Test
+    void answers_reflect_every_acknowledged_command() {
+        shop().clients(Shop::query).run(SEEDS);
+        shop().clients(Shop::overdraw).run(SEEDS);
+    }
+
+    /** Such nodes run during an upgrade from an earlier release. */
+    @Test
+    void the_other_guarantees_hold_without_a_roster() {
+        shop().withoutRoster().run(SEEDS);
+        shop().withoutRoster().clients(Shop::promise).run(SEEDS);
+        shop().withoutRoster().clients(Shop::compete).run(SEEDS / 5);
+    }
+
+    @Test
     void a_seed_repeats_exactly() {
         for (var seed = 1; seed <= 30; seed++)
             assertThat(shop().repeat(seed)).isEqualTo(shop().repeat(seed)).isNotEqualTo(shop().repeat(seed + 1));

@@ -4,6 +4,7 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.ownership.Ownership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,8 @@ import java.util.random.RandomGenerator;
  * @param horizon timers that are due later are not awaited
  * @param entityStores decorates the store of entities, for tests of the simulation itself
  * @param workerStores decorates that of workers and of the operator
+ * @param ownerships decorates what permits entities to load and to answer
+ * @param hasRoster false for nodes of an earlier release, whose answers may be outdated
  */
 public record Application(
         Map<String, Entity<?, ?>> entities,
@@ -30,7 +33,9 @@ public record Application(
         Consumer<Histories> invariant,
         Duration horizon,
         UnaryOperator<DeliveryStore> entityStores,
-        UnaryOperator<DeliveryStore> workerStores) {
+        UnaryOperator<DeliveryStore> workerStores,
+        UnaryOperator<Ownership> ownerships,
+        boolean hasRoster) {
     Entity<?, ?> entity(String type) {
         var entity = entities.get(type);
         if (entity == null) throw new IllegalArgumentException("the simulation has no entity of the type " + type);

@@ -32,6 +32,9 @@ final class Checks {
     private final Set<Delivered> handled = new HashSet<>();
     private final Set<String> resolved = new TreeSet<>();
 
+    /** By entity, the highest revision in the reply to a command. */
+    private final Map<String, Long> acknowledged = new HashMap<>();
+
     /** Identifies a command of a consumer or timer. */
     record Key(String receiver, Origin origin, String key) {
         static Key of(EntityCommand command) {
@@ -52,6 +55,7 @@ final class Checks {
         copy.outcomes.putAll(outcomes);
         copy.handled.addAll(handled);
         copy.resolved.addAll(resolved);
+        copy.acknowledged.putAll(acknowledged);
         copy.timers.addAll(timers);
         return copy;
     }
@@ -87,8 +91,34 @@ final class Checks {
                         : one.getOrigin().equals(other.getOrigin()));
     }
 
+    long acknowledged(String entity) {
+        return acknowledged.getOrDefault(entity, 0L);
+    }
+
+    /** Checks an answer that a node sends. */
+    void onAnswered(Pending pending, CommandOutcome outcome, int events) {
+        var command = pending.command();
+        if (application.hasRoster()) requireCurrent(pending, outcome);
+        if (outcome instanceof CommandOutcome.Completed completed
+                && !command.method().isQuery()) acknowledged.merge(command.entity(), completed.revision(), Math::max);
+        requireLasting(command, outcome, events);
+    }
+
+    /** An answer reflects every command that was acknowledged before its request began. Only a repeated command gets an earlier outcome. */
+    private void requireCurrent(Pending pending, CommandOutcome outcome) {
+        long revision = outcome.fold(
+                completed -> completed.replayed() ? Pending.UNDECIDED : completed.revision(),
+                rejection -> pending.decidedAt(),
+                notServing -> Pending.UNDECIDED,
+                unknown -> Pending.UNDECIDED);
+        if (revision != Pending.UNDECIDED && revision < pending.acknowledged())
+            loop.fail("the " + (pending.command().method().isQuery() ? "query " : "command ")
+                    + Lines.of(pending.command()) + " was answered at revision " + revision + ", although revision "
+                    + pending.acknowledged() + " was acknowledged before it began");
+    }
+
     /** Acknowledged events are stored, and all attempts of a consumer's command get the same outcome. */
-    void onAnswered(EntityCommand command, CommandOutcome outcome, int events) {
+    private void requireLasting(EntityCommand command, CommandOutcome outcome, int events) {
         if (outcome instanceof CommandOutcome.Completed completed && !isStored(command, completed.revision(), events))
             loop.fail(Lines.of(command) + " was acknowledged, but is not stored");
         if (!command.origin().hasFinalOutcomes() || command.method().isQuery()) return;

@@ -7,7 +7,6 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.outcomes.RetryPolicy;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends the commands of clients, and repeats each with its key until it has an outcome, also across restores. */
@@ -19,7 +18,7 @@ final class Clients implements EntityClient {
 
     Clients(Run run) {
         this.run = run;
-        this.machine = new Node("client", run.cluster(), List.of());
+        this.machine = new Node("client", run.cluster());
     }
 
     /** A generated key is random, so it is replaced. */

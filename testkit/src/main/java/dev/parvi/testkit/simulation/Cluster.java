@@ -8,9 +8,9 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.delivery.Purger;
 import dev.parvi.entity.delivery.Schedule;
 import dev.parvi.entity.outcomes.RetryPolicy;
+import dev.parvi.entity.ownership.Roster;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +28,11 @@ final class Cluster {
     private final Feed feed;
     private final Checks checks;
     private final Operator operator;
+    private final Sharding sharding;
     private final List<Node> nodes = new ArrayList<>();
-    private final Map<String, Node> owners = new HashMap<>();
+
+    /** All nodes that were started, also those that are replaced, by id. */
+    private final Map<Long, Node> processes = new LinkedHashMap<>();
 
     /** The copy of each worker that should run. */
     private final Map<String, WorkerCopy> assigned = new LinkedHashMap<>();
@@ -44,40 +47,81 @@ final class Cluster {
         this.feed = new Feed(loop, network, disk, number);
         this.checks = checks;
         this.operator = new Operator(run, this);
+        this.sharding = deployment().hasRoster() ? new RosterSharding(this, run.size()) : new LooseSharding(this);
     }
 
-    void start(int size) {
-        for (var n = 0; n < size; n++) nodes.add(run.newNode(this));
+    void start() {
+        for (var n = 0; n < run.size(); n++) nodes.add(newNode());
+        sharding.onStarted(nodes);
         assign();
+    }
+
+    private Node newNode() {
+        var node = run.newNode(this);
+        processes.put(node.id(), node);
+        return node;
     }
 
     /** Ends all processes at once. */
     void stop() {
         operator.stop();
-        nodes.forEach(this::crash);
+        processes.values().forEach(this::crash);
         nodes.clear();
     }
 
     /** Replaces a node by one of the current release. Its workers move at once, even if it is still ending. */
     void restart(Node node, boolean isGraceful) {
         if (!nodes.contains(node)) return;
-        var successor = run.newNode(this);
-        loop.trace(() -> node + (isGraceful ? " leaves" : " crashes") + ", and " + successor + " starts");
-        nodes.set(nodes.indexOf(node), successor);
-        if (isGraceful) loop.after(network.awaited(loop.below(3_000)), () -> crash(node));
-        else crash(node);
+        replace(node, isGraceful ? "leaves" : "crashes");
+        if (isGraceful) leave(node);
+        else end(node);
         takeOver(node, 0);
     }
 
+    private void leave(Node node) {
+        loop.after(network.awaited(loop.below(3_000)), () -> end(node));
+        var member = node.member();
+        if (member != null) node.after(loop.below(2_000), member::leave);
+    }
+
+    /** Replaces a node that still runs, and continues with its entities and workers until the delay is over. */
+    void remove(Node node, long delay) {
+        if (!nodes.contains(node)) return;
+        replace(node, "is lost to the cluster");
+        sharding.onLost(node);
+        loop.after(network.awaited(delay), () -> {
+            loop.trace(() -> node + " ends");
+            crash(node);
+        });
+        moveWorkers(node, delay);
+    }
+
+    private void replace(Node node, String what) {
+        var successor = newNode();
+        loop.trace(() -> node + " " + what + ", and " + successor + " starts");
+        nodes.set(nodes.indexOf(node), successor);
+        sharding.onStarted(List.of(successor));
+    }
+
+    private void end(Node node) {
+        crash(node);
+        sharding.onLost(node);
+    }
+
     private void crash(Node node) {
+        if (node.hasCrashed()) return;
         node.crash();
         if (threads().mayBlock())
             workers.stream().filter(worker -> worker.node() == node).forEach(WorkerCopy::releaseThreads);
     }
 
-    /** Assigns everything of a node anew. The node keeps its entities, and stops its workers only after the delay. */
+    /** Assigns everything of a node anew. The node stops its workers only after the delay. */
     void takeOver(Node node, long delay) {
-        owners.values().removeIf(owner -> owner == node);
+        sharding.handOff(node);
+        moveWorkers(node, delay);
+    }
+
+    private void moveWorkers(Node node, long delay) {
         for (var worker : assigned.values())
             if (worker.node() == node) node.after(network.awaited(delay), worker::stop);
         assigned.values().removeIf(worker -> worker.node() == node);
@@ -115,23 +159,23 @@ final class Cluster {
         };
         sender.after(
                 RetryPolicy.ATTEMPT_MAX.toMillis(), () -> answer.complete(new OutcomeUnknown("no answer in time")));
-        if (!network.loses()) route(command, back, network.delay());
+        if (!network.loses()) route(sender, command, back, network.delay());
         // A first attempt with a generated key says so, and only the network could repeat that.
-        if (network.repeats()) route(command.again(), back, network.longDelay());
+        if (network.repeats()) route(sender, command.again(), back, network.longDelay());
         return answer;
     }
 
-    private void route(EntityCommand command, Consumer<CommandOutcome> back, long delay) {
+    private void route(Node sender, EntityCommand command, Consumer<CommandOutcome> back, long delay) {
         if (nodes.isEmpty()) return;
-        var node = network.misroutes()
-                ? loop.oneOf(nodes)
-                : owners.computeIfAbsent(command.entity(), first -> loop.oneOf(nodes));
-        node.after(delay, () -> node.receive(new EntityCopy.Pending(command, back)));
+        var node = sharding.route(sender, command.entity());
+        var pending = new Pending(command, back, checks.acknowledged(command.entity()));
+        node.after(delay, () -> sharding.deliver(node, pending));
     }
 
     /** Adds the new events of an entity to the feed, and perhaps some of its events once more. */
     void onStored(Node node, String entity, long revision) {
         run.onStored(node);
+        if (entity.equals(Roster.LOG)) alertMembers();
         if (!Disk.isEntity(entity)) return;
         alertAfter(feed.add(entity, revision), entity);
         if (network.repeats())
@@ -154,6 +198,13 @@ final class Cluster {
                         && worker.consumer().type().name().equals(type)
                         && (!(worker.consumer() instanceof Purger) || checks.isDeleted(entity))) worker.alert();
         });
+    }
+
+    private void alertMembers() {
+        for (var node : processes.values()) {
+            var member = node.member();
+            if (member != null) member.alert();
+        }
     }
 
     void alertAll() {
@@ -211,6 +262,16 @@ final class Cluster {
 
     List<Node> nodes() {
         return nodes;
+    }
+
+    /** Returns null for a node that ran on an earlier store. */
+    @Nullable
+    Node process(long id) {
+        return processes.get(id);
+    }
+
+    Deployment deployment() {
+        return run.deployment();
     }
 
     Application application() {

@@ -4,6 +4,7 @@ import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.outcomes.Logs.Entry;
 import dev.parvi.entity.outcomes.OutcomeLog;
+import dev.parvi.entity.ownership.Roster;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.EventRecord;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ final class Disk {
 
     private final Map<String, Log> logs = new LinkedHashMap<>();
     private final Map<String, StoredTimers> timers = new LinkedHashMap<>();
+    private Roster roster = Roster.NONE;
 
     /** Returns a copy of everything. */
     Disk copy() {
@@ -29,7 +31,7 @@ final class Disk {
     /** Removes what an export or its import leaves out. */
     void keepExported() {
         timers.clear();
-        logs.keySet().removeIf(name -> name.startsWith(PositionLog.PREFIX));
+        logs.keySet().removeIf(name -> name.startsWith(PositionLog.PREFIX) || name.equals(Roster.LOG));
         logs.forEach((name, log) -> {
             if (name.startsWith(OutcomeLog.PREFIX))
                 log.entries.replaceAll(entry -> new Entry(name, entry.revision(), OutcomeLog.withoutIntent(entry)));
@@ -92,6 +94,12 @@ final class Disk {
     void erase(String name, long revision) {
         var log = logs.get(name);
         if (log != null) log.erased = Math.max(log.erased, Math.min(revision, log.entries.size()));
+    }
+
+    Roster roster() {
+        var entries = history(Roster.LOG);
+        if (roster.revision() != entries.size()) roster = Roster.of(entries.get(entries.size() - 1));
+        return roster;
     }
 
     StoredTimers timers(String owner) {

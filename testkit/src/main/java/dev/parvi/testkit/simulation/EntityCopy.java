@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One live copy of an entity. Like the actor of a node, it recovers, has one append under way at a time, and stops if one fails. */
-final class EntityCopy implements Owner<EntityCopy.Pending>, CommandPipeline.Archive {
+final class EntityCopy implements Owner<Pending>, CommandPipeline.Archive {
     private final Node node;
     private final Cluster cluster;
     private final String entity;
@@ -40,9 +40,6 @@ final class EntityCopy implements Owner<EntityCopy.Pending>, CommandPipeline.Arc
     private long stored;
     private boolean hasStopped;
 
-    /** One attempt of a command, with the way back to its sender. */
-    record Pending(EntityCommand command, Consumer<CommandOutcome> sender) {}
-
     EntityCopy(Node node, Cluster cluster, EntityCommand first) {
         this.node = node;
         this.cluster = cluster;
@@ -50,7 +47,7 @@ final class EntityCopy implements Owner<EntityCopy.Pending>, CommandPipeline.Arc
         this.pipeline =
                 CommandPipeline.of(cluster.application().entity(first.type().name()), first.id(), cluster.limits());
         this.sequencer = new Sequencer<>(this, pipeline);
-        when(logs().recover(entity), (head, failure) -> {
+        when(node.ownership().awaitTakeOver().thenCompose(permitted -> logs().recover(entity)), (head, failure) -> {
             if (head == null) fail(Objects.requireNonNull(failure));
             else if (head == 0) onRecovered(List.of());
             else when(logs().read(entity, 1, head, Integer.MAX_VALUE), this::onRead);
@@ -119,16 +116,34 @@ final class EntityCopy implements Owner<EntityCopy.Pending>, CommandPipeline.Arc
         if (early != null) early.forEach(undecided);
     }
 
+    /** Sends the outcome when it is known that this node still owned the entity when it was complete. */
     @Override
     public void answer(Pending pending, CommandOutcome outcome, int events) {
-        cluster.loop().trace(() -> node + " answers " + Lines.of(pending.command) + " with " + Lines.of(outcome));
-        cluster.checks().onAnswered(pending.command, outcome, events);
-        pending.sender.accept(outcome);
+        if (outcome instanceof NotServing || node.ownership().isCertain()) {
+            send(pending, outcome, events);
+            return;
+        }
+        var unused = node.ownership().confirm().whenComplete((confirmed, failure) -> {
+            if (failure == null) node.after(0, () -> send(pending, outcome, events));
+            else withhold(pending);
+        });
+    }
+
+    private void withhold(Pending pending) {
+        cluster.loop().trace(() -> node + " withholds its answer to " + Lines.of(pending.command()));
+        var reason = "the node may have lost the entity";
+        refuse(pending, pending.command().method().isQuery() ? new NotServing(reason) : new OutcomeUnknown(reason));
+    }
+
+    private void send(Pending pending, CommandOutcome outcome, int events) {
+        cluster.loop().trace(() -> node + " answers " + Lines.of(pending.command()) + " with " + Lines.of(outcome));
+        cluster.checks().onAnswered(pending, outcome, events);
+        pending.sender().accept(outcome);
     }
 
     @Override
     public void refuse(Pending pending, CommandOutcome reason) {
-        pending.sender.accept(reason);
+        pending.sender().accept(reason);
     }
 
     @Override
@@ -140,7 +155,8 @@ final class EntityCopy implements Owner<EntityCopy.Pending>, CommandPipeline.Arc
 
     @Override
     public CommandPipeline.Decision decide(Pending pending) {
-        return pipeline.decide(pending.command, now());
+        pending.onDeciding(pipeline.revision());
+        return pipeline.decide(pending.command(), now());
     }
 
     @Override
@@ -179,6 +195,6 @@ final class EntityCopy implements Owner<EntityCopy.Pending>, CommandPipeline.Arc
 
     @Override
     public EntityCommand command(Pending pending) {
-        return pending.command;
+        return pending.command();
     }
 }

@@ -9,6 +9,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.delivery.Schedule;
 import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.ownership.Roster;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.OutcomeEntry;
 import java.util.stream.Collectors;
@@ -48,6 +49,11 @@ final class Lines {
         if (Disk.isEntity(entry.log()) && !CommandPipeline.isTombstone(event))
             return of(entry.payload(
                     application.entity(Disk.typeOf(entry.log())).type().event()));
+        if (entry.log().equals(Roster.LOG)) {
+            var roster = Roster.of(entry);
+            return roster.ids().stream().map(id -> "n" + id).toList()
+                    + (roster.list().getChallenged() ? ", challenged" : "");
+        }
         if (entry.has(OutcomeEntry.getDefaultInstance())) {
             var decided = entry.payload(OutcomeEntry.getDefaultInstance());
             var keys = decided.getEventsList().stream()

@@ -2,26 +2,42 @@ package dev.parvi.testkit.simulation;
 
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.delivery.DeliveryStore;
-import java.util.HashMap;
+import dev.parvi.entity.ownership.Ownership;
+import dev.parvi.entity.ownership.Quorums;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** One process, with its clock, its release and its copies of entities. */
 final class Node {
     private final String name;
+    private final long id;
     private final EventLoop loop;
     private final Cluster cluster;
     private final List<EventConsumer<?>> consumers;
     private final DeliveryStore store;
     private final DeliveryStore entityStore;
-    private final Map<String, EntityCopy> entities = new HashMap<>();
+    private final Map<String, EntityCopy> entities = new LinkedHashMap<>();
+    private @Nullable Member member;
+    private Ownership ownership = Ownership.ALWAYS;
     private long pausedUntil;
     private long clockError;
     private long clockErrorMax;
     private boolean hasCrashed;
 
-    Node(String name, Cluster cluster, List<EventConsumer<?>> consumers) {
+    /** Creates a process outside of the cluster. */
+    Node(String name, Cluster cluster) {
+        this(name, 0, cluster, List.of());
+    }
+
+    Node(long id, Cluster cluster, List<EventConsumer<?>> consumers) {
+        this("n" + id, id, cluster, consumers);
+    }
+
+    private Node(String name, long id, Cluster cluster, List<EventConsumer<?>> consumers) {
         this.name = name;
+        this.id = id;
         this.loop = cluster.loop();
         this.cluster = cluster;
         this.consumers = consumers;
@@ -39,7 +55,7 @@ final class Node {
         });
     }
 
-    void receive(EntityCopy.Pending pending) {
+    void receive(Pending pending) {
         var command = pending.command();
         entities.computeIfAbsent(command.entity(), first -> new EntityCopy(this, cluster, command))
                 .receive(pending);
@@ -47,6 +63,37 @@ final class Node {
 
     void onStopped(EntityCopy copy) {
         entities.remove(copy.entity());
+    }
+
+    void stopEntities() {
+        List.copyOf(entities.values()).forEach(copy -> copy.fail(new Network.Fault("the entity moves")));
+    }
+
+    Member startMember(Quorums quorums) {
+        var started = new Member(this, cluster, quorums);
+        member = started;
+        ownership = cluster.application().ownerships().apply(started);
+        return started;
+    }
+
+    /** Returns null for a process without a roster. */
+    @Nullable
+    Member member() {
+        return member;
+    }
+
+    /** Returns what permits entities to load and to answer. */
+    Ownership ownership() {
+        return ownership;
+    }
+
+    /** A node starts its workers when the roster lists it. */
+    boolean hasStarted() {
+        return member == null || member.isAdmitted();
+    }
+
+    long id() {
+        return id;
     }
 
     void pause(long millis) {

@@ -2,7 +2,6 @@ package dev.parvi.testkit.simulation;
 
 import dev.parvi.entity.delivery.Positions;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -29,7 +28,7 @@ final class Operator {
         this.cluster = cluster;
         this.loop = run.loop();
         this.disk = cluster.disk();
-        this.console = new Node("operator", cluster, List.of());
+        this.console = new Node("operator", cluster);
         this.positions = new Positions(console.store());
     }
 

@@ -23,6 +23,7 @@ final class Run {
     private final ConsumerThreads threads;
     private final Network network;
     private final CommandPipeline.Limits limits;
+    private final Deployment deployment;
     private final int size;
     private final int workers;
     private final int aimedPercent;
@@ -47,6 +48,7 @@ final class Run {
         workers = loop.oneOf(1, 1, 1, 2);
         aimedPercent = loop.oneOf(0, 2, 6);
         skipsPolls = !loop.chance(1);
+        deployment = Deployment.of(application, loop);
         release = application.consumers();
         declared = release;
         var disk = new Disk();
@@ -63,7 +65,7 @@ final class Run {
     /** @param plan adds the actions and faults to the loop, after the set-up */
     @Nullable
     AssertionError execute(Runnable plan) {
-        cluster.start(size);
+        cluster.start();
         loop.after(100, () -> {
             application.setUp().accept(clients);
             awaitSetUp(plan);
@@ -121,9 +123,12 @@ final class Run {
             case 2 -> node.pause(network.longDelay());
             case 3 -> {
                 node.pause(network.longDelay());
-                cluster.takeOver(node, loop.below(20_000));
+                lose(node);
             }
-            case 4 -> cluster.takeOver(node, loop.below(20_000));
+            case 4 -> {
+                if (deployment.hasRoster() && loop.chance(50)) cluster.takeOver(node, loop.below(20_000));
+                else lose(node);
+            }
             case 5 -> {
                 node.setClockError(loop.oneOf(-1, 1) * (long) loop.below(loop.oneOf(1_000, 15_000, 120_000)));
                 cluster.alertAll();
@@ -135,6 +140,12 @@ final class Run {
                 cluster.feed().stall(millis);
             }
         }
+    }
+
+    /** Without a roster, a lost node remains one of the nodes, because nothing distinguishes it from them. */
+    private void lose(Node node) {
+        if (deployment.hasRoster()) cluster.remove(node, loop.below(20_000));
+        else cluster.takeOver(node, loop.below(20_000));
     }
 
     private void reset() {
@@ -158,10 +169,10 @@ final class Run {
         cluster = new Cluster(this, backup, checks, ++restores);
         network.awaited(5_000);
         if (isImport) {
-            cluster.operator().afterImport(() -> cluster.start(size));
+            cluster.operator().afterImport(cluster::start);
         } else {
             cluster.operator().afterRestore();
-            cluster.start(size);
+            cluster.start();
         }
     }
 
@@ -214,7 +225,15 @@ final class Run {
     }
 
     Node newNode(Cluster of) {
-        return new Node("n" + ++nodes, of, release);
+        return new Node(++nodes, of, release);
+    }
+
+    int size() {
+        return size;
+    }
+
+    Deployment deployment() {
+        return deployment;
     }
 
     boolean isUpdated() {

@@ -2,6 +2,7 @@ package dev.parvi.testkit.simulation;
 
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.Schedule;
+import dev.parvi.entity.ownership.Roster;
 import dev.parvi.protobuf.EventRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,19 +42,49 @@ final class StoreConnection implements DeliveryStore {
         try {
             var value = operation.get();
             node.after(network.delay(), () -> result.complete(value));
-        } catch (CursorLost lost) {
-            node.after(network.delay(), () -> result.completeExceptionally(lost));
+        } catch (CursorLost | Network.Fault refused) {
+            node.after(network.delay(), () -> result.completeExceptionally(refused));
         }
     }
 
     /** Drivers repeat the writes that have no condition. */
     private CompletableFuture<Void> write(Runnable operation) {
-        if (!node.hasCrashed() && network.repeats()) loop.after(network.longDelay(), operation);
-        return request(() -> {
-                    operation.run();
-                    return true;
+        return permit().thenCompose(permitted -> {
+                    if (!node.hasCrashed() && network.repeats())
+                        loop.after(network.longDelay(), () -> {
+                            if (!isRefused()) operation.run();
+                        });
+                    return requestAsMember(() -> {
+                        operation.run();
+                        return true;
+                    });
                 })
                 .thenAccept(done -> {});
+    }
+
+    private CompletableFuture<Boolean> writeOnCondition(Supplier<Boolean> operation) {
+        return permit().thenCompose(permitted -> requestAsMember(operation));
+    }
+
+    /** If only the node checks the roster, its write may still arrive after its removal. */
+    private CompletableFuture<Void> permit() {
+        var member = node.member();
+        return member == null || cluster.deployment().storeChecksRoster()
+                ? CompletableFuture.completedFuture(null)
+                : member.confirm();
+    }
+
+    private CompletableFuture<Boolean> requestAsMember(Supplier<Boolean> operation) {
+        return request(() -> {
+            if (isRefused()) throw new Network.Fault("the store refuses the write of a removed node");
+            return operation.get();
+        });
+    }
+
+    private boolean isRefused() {
+        return node.member() != null
+                && cluster.deployment().storeChecksRoster()
+                && !disk.roster().has(node.id());
     }
 
     @Override
@@ -78,7 +109,8 @@ final class StoreConnection implements DeliveryStore {
 
     @Override
     public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
-        return request(() -> store(log, expectedHead, events));
+        Supplier<Boolean> operation = () -> store(log, expectedHead, events);
+        return log.equals(Roster.LOG) ? request(operation) : writeOnCondition(operation);
     }
 
     private boolean store(String log, long expectedHead, List<EventRecord> events) {
@@ -130,7 +162,7 @@ final class StoreConnection implements DeliveryStore {
     @Override
     public CompletableFuture<Boolean> changeTimers(
             String owner, long expectedHead, EventRecord event, List<Schedule.Change> changes) {
-        return request(() -> {
+        return writeOnCondition(() -> {
             if (!store(owner, expectedHead, List.of(event))) return false;
             for (var change : changes) {
                 loop.trace(() -> node + " " + Lines.of(change));

@@ -84,6 +84,10 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
 
     private void advance() {
         if (worker.hasEnded()) return;
+        if (!node.hasStarted()) {
+            isWoken = false;
+            return;
+        }
         var now = new Tick(node.millis(), loop.now());
         long next;
         do {

@@ -5,6 +5,7 @@ import dev.parvi.testkit.Simulation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /** The clients and the invariant of the shop. */
@@ -37,13 +38,31 @@ public final class Shop {
         switch (random.nextInt(12)) {
             case 0, 1, 2, 3 -> orders.place(order, payment);
             case 4 -> orders.place(order, payment).thenRun(() -> orders.delete(order));
-            case 5, 6 -> WalletClient.of(client).credit(wallet, money("", "", 10));
+            case 5, 6 -> creditAndGet(client, wallet);
             case 7 -> orders.promise(order, voucher);
             case 8 -> orders.promise(order, voucher).thenRun(() -> orders.revoke(order, voucher));
             case 9 -> orders.revoke(order, voucher);
             case 10 -> orders.delete(order);
             default -> WalletClient.of(client).delete(wallet);
         }
+    }
+
+    private static CompletableFuture<WalletState> creditAndGet(EntityClient client, String wallet) {
+        var wallets = WalletClient.of(client);
+        return wallets.credit(wallet, money("", "", 10))
+                .thenCompose(paid -> wallets.get(wallet, GetWallet.getDefaultInstance()));
+    }
+
+    /** An action that changes and queries one wallet in turn, so that more seeds query a node that has lost it. */
+    public static void query(EntityClient client, RandomGenerator random) {
+        var unused = creditAndGet(client, "a").thenCompose(state -> creditAndGet(client, "a"));
+    }
+
+    /** The same with charges in place of queries. They are too high, and get a rejection or a reply without events. */
+    public static void overdraw(EntityClient client, RandomGenerator random) {
+        var wallets = WalletClient.of(client);
+        var charge = money("", "", 1_000 + random.nextInt(2));
+        var unused = wallets.credit("a", money("", "", 10)).thenCompose(paid -> wallets.charge("a", charge));
     }
 
     /** An action that only concerns timers, so that more seeds cancel one at the last moment. */

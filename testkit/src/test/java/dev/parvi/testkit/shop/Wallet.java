@@ -2,6 +2,7 @@ package dev.parvi.testkit.shop;
 
 import dev.parvi.entity.CommandContext;
 import dev.parvi.entity.Effect;
+import dev.parvi.entity.ReadEffect;
 import dev.parvi.entity.Rejection;
 
 public final class Wallet extends WalletEntity {
@@ -17,6 +18,11 @@ public final class Wallet extends WalletEntity {
         return command.getAmount() % 2 == 0
                 ? reply(Shop.receipt(false))
                 : reject(Rejection.Code.FAILED_PRECONDITION, "the balance is too low");
+    }
+
+    @Override
+    protected ReadEffect<WalletState> get(WalletState state, GetWallet query, CommandContext context) {
+        return reply(state);
     }
 
     @Override

@@ -123,10 +123,16 @@ final class FoundFaultsTest {
     }
 
     private static void passes(Consumer<Script> steps) {
+        passes(steps, true);
+        // A roster delays the start of nodes, and stops some writes that these faults need.
+        passes(steps, false);
+    }
+
+    private static void passes(Consumer<Script> steps, boolean hasRoster) {
         for (var seed = 1; seed <= SEEDS; seed++) {
-            var script = new Script(seed);
+            var script = new Script(seed, hasRoster);
             assertThat(script.run.execute(() -> steps.accept(script)))
-                    .as("seed %d", seed)
+                    .as("seed %d, roster: %b", seed, hasRoster)
                     .isNull();
         }
     }
@@ -139,7 +145,7 @@ final class FoundFaultsTest {
         private @Nullable Consumer<EventContext> payment;
         private Consumer<EventContext> farewell = context -> {};
 
-        Script(long seed) {
+        Script(long seed, boolean hasRoster) {
             var application = new Application(
                     new TreeMap<>(Map.of("wallet", new Wallet(), "order", new Order())),
                     List.of(this),
@@ -149,7 +155,9 @@ final class FoundFaultsTest {
                     histories -> {},
                     Duration.ofHours(1),
                     UnaryOperator.identity(),
-                    UnaryOperator.identity());
+                    UnaryOperator.identity(),
+                    UnaryOperator.identity(),
+                    hasRoster);
             run = new Run(application, new EventLoop(seed, null), new ConsumerThreads(false));
         }
 
