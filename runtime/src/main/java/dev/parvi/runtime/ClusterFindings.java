@@ -32,7 +32,7 @@ record ClusterFindings(long self, int expected) {
             findings.add(finding(
                     "missing-nodes",
                     "The cluster has " + nodes + " of " + expected + " nodes.",
-                    "Read the logs of the missing ones, or lower parvi.node.formation.nodes if they were removed."));
+                    "Read the logs of the missing ones. If they were removed, change nodes or contact-points in parvi.node.formation."));
         return findings;
     }
 

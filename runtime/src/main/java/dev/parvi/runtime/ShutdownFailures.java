@@ -12,7 +12,8 @@ final class ShutdownFailures {
             CoordinatedShutdown.clusterDowningReason(),
             StartFailure.of(
                     StartFailure.Exit.REMOVED,
-                    "The cluster continues without this node: it was unreachable for too long, or on the smaller side of a partition."),
+                    "The cluster continues without this node: it was slow or unreachable for too long, was on the smaller side of a partition,"
+ + " or other nodes or an import have taken its place in the store."),
             CoordinatedShutdown.clusterJoinUnsuccessfulReason(),
             StartFailure.of(
                     StartFailure.Exit.JOIN,

@@ -9,6 +9,8 @@
  * <p>A process whose cluster has no listed member <i>challenges</i> the roster. Members read the roster twice a second, and answer with another append.
  * If none does within three seconds, the challenger takes the place of all. A store therefore has one living cluster.
  *
+ * <p>The same step can seal a store: a process that removes all members, after their leases, and admits none, leaves no node that may write or answer.
+ *
  * <h2>Answers</h2>
  *
  * <p>An answer is current if the node was still listed at some moment after the request began, and after its events were stored. This is because a
