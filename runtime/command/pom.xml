@@ -60,6 +60,7 @@
         <property><name>!maven.test.skip</name></property>
       </activation>
       <dependencies>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-runtime</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>

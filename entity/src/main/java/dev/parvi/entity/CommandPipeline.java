@@ -200,7 +200,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
             if (refused != null) return new Decision.Answer(refused);
             next = entity.apply(next, event);
         }
-        var reply = ((Function<S, ? extends Message>) persist.reply()).apply(next);
+        Message reply = ((Function<S, ? extends Message>) persist.reply()).apply(next);
+        if (reply instanceof Empty) reply = command.method().reply();
         var refused = version.refuseReply(command, reply);
         if (refused != null) return new Decision.Answer(refused);
         if (events.isEmpty()) return new Decision.Answer(new CommandOutcome.Completed(revision(), reply, false));

@@ -1,5 +1,6 @@
 package dev.parvi.entity;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.function.Function;
@@ -38,6 +39,13 @@ public sealed interface Effect<R extends Message> permits ReadEffect, Effect.Per
         /** Replies with the result of {@code reply}, which gets the state after the events and must not have side effects. */
         public <R extends Message> Effect<R> thenReply(Function<? super S, ? extends R> reply) {
             return new Persist<S, R>(events, reply);
+        }
+
+        /** Replies with a message that has no field set. */
+        @SuppressWarnings("unchecked")
+        public <R extends Message> Effect<R> done() {
+            // CommandPipeline replaces it with the reply message of the rpc, which is not known here.
+            return (Effect<R>) thenReply(after -> Empty.getDefaultInstance());
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.parvi.client;
 
+import org.jspecify.annotations.Nullable;
+import javax.net.ssl.SSLContext;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;
@@ -18,9 +20,10 @@ import java.util.Set;
  * @param connectTimeout the time limit for a connection, after which the next node is tried
  * @param silenceMax the maximum time without data on a stream before it reconnects. By default, nodes send a heartbeat every 15 seconds
  * @param headers additional headers of each request, for example for a proxy
+ * @param tls the authorities to trust and the client's certificate; null: those of the JVM
  */
 public record ClientOptions(
-        List<URI> nodes, Duration timeout, Duration connectTimeout, Duration silenceMax, Map<String, String> headers) {
+        List<URI> nodes, Duration timeout, Duration connectTimeout, Duration silenceMax, Map<String, String> headers, @Nullable SSLContext tls) {
 
     private static final Set<String> OWN_HEADERS =
             Set.of("accept", "content-type", "idempotency-key", "if-match", "last-event-id", "request-timeout");
@@ -39,6 +42,12 @@ public record ClientOptions(
         requirePositive("silenceMax", silenceMax);
     }
 
+    /** Creates options with the TLS settings of the JVM. */
+    public ClientOptions(
+            List<URI> nodes, Duration timeout, Duration connectTimeout, Duration silenceMax, Map<String, String> headers) {
+        this(nodes, timeout, connectTimeout, silenceMax, headers, null);
+    }
+
     /** Creates options with these nodes and the defaults: 10 seconds for a call, 2 for a connection, and 40 without data on a stream. */
     public static ClientOptions of(URI... nodes) {
         return new ClientOptions(
@@ -46,22 +55,27 @@ public record ClientOptions(
     }
 
     public ClientOptions withTimeout(Duration other) {
-        return new ClientOptions(nodes, other, connectTimeout, silenceMax, headers);
+        return new ClientOptions(nodes, other, connectTimeout, silenceMax, headers, tls);
     }
 
     public ClientOptions withConnectTimeout(Duration other) {
-        return new ClientOptions(nodes, timeout, other, silenceMax, headers);
+        return new ClientOptions(nodes, timeout, other, silenceMax, headers, tls);
     }
 
     public ClientOptions withSilenceMax(Duration other) {
-        return new ClientOptions(nodes, timeout, connectTimeout, other, headers);
+        return new ClientOptions(nodes, timeout, connectTimeout, other, headers, tls);
     }
 
     /** Adds a header, such as {@code Authorization}. */
     public ClientOptions withHeader(String name, String value) {
         var more = new HashMap<>(headers);
         more.put(name, value);
-        return new ClientOptions(nodes, timeout, connectTimeout, silenceMax, more);
+        return new ClientOptions(nodes, timeout, connectTimeout, silenceMax, more, tls);
+    }
+
+    /** Uses this context for {@code https}, to trust a private authority or to sign in with a certificate. */
+    public ClientOptions withTls(SSLContext context) {
+        return new ClientOptions(nodes, timeout, connectTimeout, silenceMax, headers, context);
     }
 
     private static void checkHeader(String name, String value) {

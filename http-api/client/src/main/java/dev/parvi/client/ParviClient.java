@@ -51,11 +51,12 @@ public final class ParviClient implements AutoCloseable {
         this.token = token;
         this.nodes = new Nodes(options.nodes());
         this.executor = threads();
-        this.http = HttpClient.newBuilder()
+        var builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(options.connectTimeout())
-                .executor(executor)
-                .build();
+                .executor(executor);
+        if (options.tls() != null) builder.sslContext(options.tls());
+        this.http = builder.build();
     }
 
     /** Creates a client for these nodes, such as {@code http://127.0.0.1:8080}. It connects on the first call. */

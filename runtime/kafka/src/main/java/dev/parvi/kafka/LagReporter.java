@@ -48,7 +48,7 @@ final class LagReporter implements AutoCloseable {
         } catch (ExecutionException failed) {
             topics.forEach(TopicMetrics::hideLag);
             var reason = KafkaFailures.explain(failed);
-            if (!reason.equals(failure)) LOG.warn("Kafka cannot be used as it is configured: {}", reason);
+            if (!reason.equals(failure)) LOG.warn("The check of Kafka has failed, and is repeated: {}", reason);
             failure = reason;
         }
     }

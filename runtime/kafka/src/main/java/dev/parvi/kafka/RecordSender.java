@@ -73,10 +73,11 @@ record RecordSender(Map<String, RecordMapping> mappings, EntityClient entities, 
         return "kafka/" + record.topic() + "/" + record.partition() + "/" + record.offset() + "/" + record.timestamp();
     }
 
-    private static String reason(Throwable failure) {
+    static String reason(Throwable failure) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof Rejection rejection) return rejection.code() + ": " + rejection.message();
-        return cause instanceof IllegalArgumentException && cause.getMessage() != null
+        // The message of a subclass, such as NumberFormatException, means little without its name.
+        return cause.getClass() == IllegalArgumentException.class && cause.getMessage() != null
                 ? cause.getMessage()
                 : cause.toString();
     }

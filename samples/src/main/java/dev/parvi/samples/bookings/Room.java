@@ -66,7 +66,7 @@ public final class Room extends RoomEntity {
         var booking = state.getBookingsMap().get(command.getBookingId());
         if (booking == null || isTaken(booking, context.time()))
             return reject(FAILED_PRECONDITION, "there is no expired hold");
-        return persist(released(command.getBookingId())).thenReply(after -> ReleaseReply.getDefaultInstance());
+        return persist(released(command.getBookingId())).done();
     }
 
     @Override

@@ -32,6 +32,17 @@ final class RoomTest {
     }
 
     @Test
+    void a_release_has_an_empty_reply() {
+        var entities = InMemoryEntities.of(Clock.fixed(NOON, ZoneOffset.UTC), new Room());
+        var rooms = RoomClient.of(entities);
+        assertThat(rooms.hold("r", hold("b1", "2026-07-01", 1))).isCompleted();
+        entities.advance(Room.HOLD);
+
+        assertThat(rooms.release("r", ReleaseRequest.newBuilder().setBookingId("b1").build()))
+                .isCompletedWithValue(ReleaseReply.getDefaultInstance());
+    }
+
+    @Test
     void an_expired_hold_is_released_unless_it_was_confirmed() {
         var entities = InMemoryEntities.of(Clock.fixed(NOON, ZoneOffset.UTC), new Room())
                 .with(new RoomSteps());

@@ -1,8 +1,14 @@
 package dev.parvi.runtime.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.parvi.client.ParviClient;
+import dev.parvi.client.NotServingException;
+import dev.parvi.client.ClientOptions;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Empty;
 import dev.parvi.http.tls.TlsFolder;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -52,6 +58,11 @@ class TlsNodesIT {
                         .contains("7");
                 assertThat(send(nodes.get(1).group(1) + path, "")).contains("7");
             }
+            var options = ClientOptions.of(URI.create(nodes.get(0).group(1)));
+            var alice = TlsFolder.openForClient(certificates.resolve("alice")).context();
+            assertThat(query(options.withTls(alice).withTimeout(START_MAX))).contains("7");
+            assertThatThrownBy(() -> query(options.withTimeout(Duration.ofSeconds(1))))
+                    .isInstanceOf(NotServingException.class);
             assertThat(Parvi.commandLine()
                             .execute(
                                     "top",
@@ -59,6 +70,15 @@ class TlsNodesIT {
                                     "--node=" + nodes.get(1).group(2),
                                     "--certificates=" + certificates.resolve("alice")))
                     .isZero();
+        }
+    }
+
+    private static String query(ClientOptions options) {
+        try (var parvi = ParviClient.connect(options)) {
+            return parvi.query("counter", "a", "get", Empty.getDefaultInstance(), Struct.getDefaultInstance())
+                    .send()
+                    .value()
+                    .toString();
         }
     }
 
