@@ -25,7 +25,9 @@ class SlowNodeScenario {
 
     /** Heartbeats that are all delayed by the same time do not make a node unreachable, so the delay grows in steps that they tolerate. */
     @Test
-    @ClusterTest(needs = Needs.NETWORK, settings = {QUIET, PAUSE})
+    @ClusterTest(
+            needs = Needs.NETWORK,
+            settings = {QUIET, PAUSE})
     void a_node_that_answers_later_than_the_acceptable_pause_is_removed(TestCluster cluster) throws IOException {
         var slow = youngest(cluster);
         for (var seconds : List.of(2, 4, 6)) {
@@ -45,7 +47,9 @@ class SlowNodeScenario {
 
     @Tag("long")
     @Test
-    @ClusterTest(needs = Needs.NETWORK, settings = {QUIET, PAUSE})
+    @ClusterTest(
+            needs = Needs.NETWORK,
+            settings = {QUIET, PAUSE})
     void a_node_that_answers_within_the_acceptable_pause_stays_and_blocks_no_shard(TestCluster cluster)
             throws IOException {
         var slow = youngest(cluster);
@@ -57,7 +61,9 @@ class SlowNodeScenario {
 
     @Tag("long")
     @Test
-    @ClusterTest(needs = Needs.NETWORK, settings = {QUIET, PAUSE})
+    @ClusterTest(
+            needs = Needs.NETWORK,
+            settings = {QUIET, PAUSE})
     void one_slow_link_removes_no_node(TestCluster cluster) {
         for (var seconds : List.of(2, 4, 6)) {
             cluster.apply(Fault.delay("B", "C", Duration.ofSeconds(seconds), Duration.ofSeconds(seconds)));
@@ -74,7 +80,12 @@ class SlowNodeScenario {
     @Test
     @ClusterTest(
             needs = Needs.NETWORK,
-            settings = {QUIET, PAUSE, "pekko.cluster.sharding.updating-state-timeout=1s", "parvi.node.readiness.tolerance=1s"})
+            settings = {
+                QUIET,
+                PAUSE,
+                "pekko.cluster.sharding.updating-state-timeout=1s",
+                "parvi.node.readiness.tolerance=1s"
+            })
     void nodes_whose_coordinator_is_blocked_are_not_ready(TestCluster cluster) throws IOException {
         var slow = youngest(cluster);
         var healthy = other(cluster, slow);

@@ -29,10 +29,11 @@ record ClusterFindings(long self, int expected) {
                             + " writes, and look for a second cluster."));
         var nodes = view.others().size() + 1;
         if (nodes < expected)
-            findings.add(finding(
-                    "missing-nodes",
-                    "The cluster has " + nodes + " of " + expected + " nodes.",
-                    "Read the logs of the missing ones. If they were removed, change nodes or contact-points in parvi.node.formation."));
+            findings.add(
+                    finding(
+                            "missing-nodes",
+                            "The cluster has " + nodes + " of " + expected + " nodes.",
+                            "Read the logs of the missing ones. If they were removed, change nodes or contact-points in parvi.node.formation."));
         return findings;
     }
 

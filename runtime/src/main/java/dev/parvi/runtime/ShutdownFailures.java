@@ -13,7 +13,7 @@ final class ShutdownFailures {
             StartFailure.of(
                     StartFailure.Exit.REMOVED,
                     "The cluster continues without this node: it was slow or unreachable for too long, was on the smaller side of a partition,"
- + " or other nodes or an import have taken its place in the store."),
+                            + " or other nodes or an import have taken its place in the store."),
             CoordinatedShutdown.clusterJoinUnsuccessfulReason(),
             StartFailure.of(
                     StartFailure.Exit.JOIN,

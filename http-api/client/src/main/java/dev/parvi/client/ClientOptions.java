@@ -1,7 +1,5 @@
 package dev.parvi.client;
 
-import org.jspecify.annotations.Nullable;
-import javax.net.ssl.SSLContext;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;
@@ -10,6 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of a client.
@@ -23,7 +23,12 @@ import java.util.Set;
  * @param tls the authorities to trust and the client's certificate; null: those of the JVM
  */
 public record ClientOptions(
-        List<URI> nodes, Duration timeout, Duration connectTimeout, Duration silenceMax, Map<String, String> headers, @Nullable SSLContext tls) {
+        List<URI> nodes,
+        Duration timeout,
+        Duration connectTimeout,
+        Duration silenceMax,
+        Map<String, String> headers,
+        @Nullable SSLContext tls) {
 
     private static final Set<String> OWN_HEADERS =
             Set.of("accept", "content-type", "idempotency-key", "if-match", "last-event-id", "request-timeout");
@@ -44,7 +49,11 @@ public record ClientOptions(
 
     /** Creates options with the TLS settings of the JVM. */
     public ClientOptions(
-            List<URI> nodes, Duration timeout, Duration connectTimeout, Duration silenceMax, Map<String, String> headers) {
+            List<URI> nodes,
+            Duration timeout,
+            Duration connectTimeout,
+            Duration silenceMax,
+            Map<String, String> headers) {
         this(nodes, timeout, connectTimeout, silenceMax, headers, null);
     }
 

@@ -38,7 +38,8 @@ final class RoomTest {
         assertThat(rooms.hold("r", hold("b1", "2026-07-01", 1))).isCompleted();
         entities.advance(Room.HOLD);
 
-        assertThat(rooms.release("r", ReleaseRequest.newBuilder().setBookingId("b1").build()))
+        assertThat(rooms.release(
+                        "r", ReleaseRequest.newBuilder().setBookingId("b1").build()))
                 .isCompletedWithValue(ReleaseReply.getDefaultInstance());
     }
 

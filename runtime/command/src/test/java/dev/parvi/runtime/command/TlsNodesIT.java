@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.parvi.client.ParviClient;
-import dev.parvi.client.NotServingException;
-import dev.parvi.client.ClientOptions;
-import com.google.protobuf.Struct;
 import com.google.protobuf.Empty;
+import com.google.protobuf.Struct;
+import dev.parvi.client.ClientOptions;
+import dev.parvi.client.NotServingException;
+import dev.parvi.client.ParviClient;
 import dev.parvi.http.tls.TlsFolder;
 import java.net.URI;
 import java.net.http.HttpClient;
