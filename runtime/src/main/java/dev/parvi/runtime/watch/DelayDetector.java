@@ -2,6 +2,7 @@ package dev.parvi.runtime.watch;
 
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
 
 import java.util.List;
 import java.util.Set;
@@ -75,7 +76,10 @@ final class DelayDetector extends AbstractActorWithTimers {
         var now = System.nanoTime();
         var others = Departures.candidates(cluster).stream()
                 .collect(toMap(member -> member.uniqueAddress().longUid(), member -> member));
-        var verdict = evidence.evaluate(others.keySet(), now);
+        var unreachable = cluster.state().getUnreachable().stream()
+                .map(member -> member.uniqueAddress().longUid())
+                .collect(toSet());
+        var verdict = evidence.evaluate(others.keySet(), unreachable, now);
         if (!verdict.suspected().isEmpty()) delayResolver();
         others.forEach((node, member) -> {
             if (verdict.lost().contains(node)) remove(member);

@@ -19,6 +19,9 @@ final class DelayEvidence<N> {
     /** The interval of requests, reports and evaluations. */
     static final Duration ROUND = Duration.ofMillis(250);
 
+    /** A node that has just joined still loads its classes. It would be just as slow after a restart, so only its silence counts meanwhile. */
+    static final Duration WARM_UP = Duration.ofSeconds(30);
+
     private final long pauseNanos;
     private final long toleranceNanos;
     private final Map<N, Peer> peers = new HashMap<>();
@@ -51,8 +54,11 @@ final class DelayEvidence<N> {
         return peer == null ? 0 : peer.requested;
     }
 
-    /** @param others all nodes except this one */
-    synchronized Verdict<N> evaluate(Set<N> others, long now) {
+    /**
+     * @param others all nodes except this one
+     * @param unreachable those whose heartbeats are missing
+     */
+    synchronized Verdict<N> evaluate(Set<N> others, Set<N> unreachable, long now) {
         peers.keySet().retainAll(others);
         others.forEach(node -> peers.computeIfAbsent(node, added -> new Peer(now)));
         var verdict = new Verdict<N>(new HashSet<>(), new HashSet<>(), new HashSet<>());
@@ -62,7 +68,8 @@ final class DelayEvidence<N> {
                 return;
             }
             verdict.late.add(node);
-            if (!isAgreed(node, now)) return;
+            var isWarmingUp = now - peer.joined < WARM_UP.toNanos() && !unreachable.contains(node);
+            if (isWarmingUp || !isAgreed(node, now)) return;
             verdict.suspected.add(node);
             peer.lateNanos += now - evaluated;
             if (peer.lateNanos > toleranceNanos) verdict.lost.add(node);
@@ -85,6 +92,8 @@ final class DelayEvidence<N> {
     record Verdict<N>(Set<N> late, Set<N> suspected, Set<N> lost) {}
 
     private final class Peer {
+        private final long joined;
+
         /** The time of the newest request that the node has answered. */
         private long requested;
 
@@ -94,6 +103,7 @@ final class DelayEvidence<N> {
         private long reported;
 
         Peer(long now) {
+            joined = now;
             requested = now;
         }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The observer is node A. Times are in rounds: the acceptable pause has 8, and the tolerance 16. */
 class DelayEvidenceTest {
     private static final long ROUND = DelayEvidence.ROUND.toNanos();
+    private static final int WARM_UP = (int) DelayEvidence.WARM_UP.dividedBy(DelayEvidence.ROUND);
     private static final int NEVER = 10_000;
     private static final Map<String, Set<String>> B_REPORTS_C = Map.of("B", Set.of("C"));
 
@@ -31,19 +33,23 @@ class DelayEvidenceTest {
     }
 
     @Test
-    void a_node_whose_answers_are_all_a_little_late_is_lost() {
-        assertThat(last(run(28, Map.of("B", 0, "C", 9), B_REPORTS_C)).lost()).containsExactly("C");
+    void a_node_whose_answers_are_all_a_little_late_is_lost_after_its_warm_up() {
+        var verdicts = run(WARM_UP + 17, Map.of("B", 0, "C", 9), B_REPORTS_C);
+
+        assertThat(verdicts.subList(0, WARM_UP + 16))
+                .allMatch(verdict -> verdict.lost().isEmpty());
+        assertThat(last(verdicts).lost()).containsExactly("C");
     }
 
     @Test
     void answers_within_the_pause_are_not_late() {
-        assertThat(run(100, Map.of("B", 0, "C", 8), B_REPORTS_C))
+        assertThat(run(2 * WARM_UP, Map.of("B", 0, "C", 8), B_REPORTS_C))
                 .allMatch(verdict -> verdict.late().isEmpty());
     }
 
     @Test
     void one_slow_link_makes_no_node_suspected() {
-        var verdicts = run(100, Map.of("B", 0, "C", 12), Map.of());
+        var verdicts = run(2 * WARM_UP, Map.of("B", 0, "C", 12), Map.of());
 
         assertThat(last(verdicts).late()).containsExactly("C");
         assertThat(verdicts).allMatch(verdict -> verdict.suspected().isEmpty());
@@ -51,7 +57,7 @@ class DelayEvidenceTest {
 
     @Test
     void the_report_of_a_late_node_does_not_count() {
-        assertThat(run(100, Map.of("B", 12, "C", 12), Map.of("B", Set.of("C"), "C", Set.of("B"))))
+        assertThat(run(2 * WARM_UP, Map.of("B", 12, "C", 12), Map.of("B", Set.of("C"), "C", Set.of("B"))))
                 .allMatch(verdict -> verdict.suspected().isEmpty());
     }
 
@@ -59,13 +65,13 @@ class DelayEvidenceTest {
     void a_report_expires() {
         run(12, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
 
-        assertThat(run(100, Map.of("B", 0, "C", NEVER), Map.of()))
+        assertThat(run(2 * WARM_UP, Map.of("B", 0, "C", NEVER), Map.of()))
                 .allMatch(verdict -> verdict.lost().isEmpty());
     }
 
     @Test
     void half_of_the_nodes_are_no_majority() {
-        assertThat(run(100, Map.of("B", 0, "C", NEVER, "D", NEVER), Map.of("B", Set.of("C", "D"))))
+        assertThat(run(2 * WARM_UP, Map.of("B", 0, "C", NEVER, "D", NEVER), Map.of("B", Set.of("C", "D"))))
                 .allMatch(verdict -> verdict.suspected().isEmpty());
     }
 
@@ -73,7 +79,8 @@ class DelayEvidenceTest {
     void the_time_of_a_node_continues_after_a_witness_was_late() {
         run(20, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
         now += 100 * ROUND;
-        assertThat(evidence.evaluate(Set.of("B", "C"), now).suspected()).isEmpty();
+        assertThat(evidence.evaluate(Set.of("B", "C"), Set.of("C"), now).suspected())
+                .isEmpty();
 
         var verdicts = run(8, Map.of("B", 0, "C", NEVER), B_REPORTS_C);
 
@@ -93,12 +100,14 @@ class DelayEvidenceTest {
     /** Returns the verdict of each round, in which the nodes answer with these delays and send these reports. */
     private List<DelayEvidence.Verdict<String>> run(
             int rounds, Map<String, Integer> delays, Map<String, Set<String>> reports) {
+        var silent = new HashSet<>(delays.keySet());
+        silent.removeIf(node -> delays.getOrDefault(node, 0) != NEVER);
         var verdicts = new ArrayList<DelayEvidence.Verdict<String>>();
         for (var round = 0; round < rounds; round++) {
             now += ROUND;
             delays.forEach((node, delay) -> evidence.onAnswer(node, now - delay * ROUND, now));
             reports.forEach((node, late) -> evidence.onReport(node, late, now));
-            verdicts.add(evidence.evaluate(delays.keySet(), now));
+            verdicts.add(evidence.evaluate(delays.keySet(), silent, now));
         }
         return verdicts;
     }
