@@ -47,9 +47,8 @@ final class DelayDetector extends AbstractActorWithTimers {
      * @return the answers of the nodes, by their unique numbers
      */
     static DelayEvidence<Long> start(ActorSystem system) {
-        var failure = system.settings().config().getConfig("parvi.node.failure");
-        var evidence =
-                new DelayEvidence<Long>(failure.getDuration("acceptable-pause"), failure.getDuration("stable-after"));
+        var settings = FailureSettings.from(system.settings().config());
+        var evidence = new DelayEvidence<Long>(settings.acceptablePause(), settings.stableAfter());
         var props = Props.create(DelayDetector.class, () -> new DelayDetector(evidence));
         system.actorOf(props.withDispatcher(Cluster.get(system).settings().UseDispatcher()), NAME);
         return evidence;
