@@ -293,7 +293,7 @@ tests:
               instance: a
               severity: warning
             exp_annotations:
-              summary: 'a is overloaded and rejects requests'
+              summary: 'a is overloaded and refuses requests'
               description: 'Add nodes, use a faster store, or reduce the request rate of clients.'
               runbook: docs/runbook.md#parvioverloaded
   - name: ParviThreadsBusy

@@ -143,7 +143,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} is overloaded and rejects requests'
+          summary: '{{ $labels.instance }} is overloaded and refuses requests'
           description: 'Add nodes, use a faster store, or reduce the request rate of clients.'
           runbook: docs/runbook.md#parvioverloaded
       - alert: ParviThreadsBusy

@@ -228,7 +228,7 @@ public final class Dashboards {
     private static List<Panel> refusals() {
         return List.of(
                 Panel.of(
-                        "Rejected requests and closed connections",
+                        "Refused requests and closed connections",
                         "ops",
                         "By reason.",
                         Query.rate("parvi_http_refusals_total", "reason", "{{reason}}")),

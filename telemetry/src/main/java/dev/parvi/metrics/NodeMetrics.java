@@ -43,7 +43,7 @@ public final class NodeMetrics {
                     "parvi.http.requests.limit", "Maximum number of concurrent requests, adapted to the load")
             .withoutTags();
     private static final Metric.Counter REFUSED =
-            Kamon.counter("parvi.http.refusals", "Rejected requests and connections closed by the node, by reason");
+            Kamon.counter("parvi.http.refusals", "Refused requests and connections closed by the node, by reason");
     private static final Timer DISPATCHER = Kamon.timer(
                     "parvi.dispatcher.delay", "Time that a new task waits for a thread")
             .withoutTags();

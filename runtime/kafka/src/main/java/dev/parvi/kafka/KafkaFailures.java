@@ -29,7 +29,7 @@ final class KafkaFailures {
             if (cause instanceof SslAuthenticationException)
                 return "the TLS connection fails; check " + AT + "client.ssl.truststore.location: " + root;
             if (cause instanceof AuthenticationException)
-                return "Kafka rejects the login; check " + AT + "client.sasl.jaas.config: " + message;
+                return "Kafka refuses the login; check " + AT + "client.sasl.jaas.config: " + message;
             if (cause instanceof TimeoutException)
                 return cause.getCause() instanceof UnknownTopicOrPartitionException
                         ? "the topic does not exist: " + message

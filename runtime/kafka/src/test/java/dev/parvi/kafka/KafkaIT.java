@@ -287,7 +287,7 @@ class KafkaIT {
                 assertThat(writer.write(record))
                         .failsWithin(SOON)
                         .withThrowableThat()
-                        .withMessageContaining("rejects the login");
+                        .withMessageContaining("refuses the login");
             topics.createUser("late", "example");
             // With these settings, one attempt can take two minutes.
             await().atMost(SOON.multipliedBy(2))

@@ -107,7 +107,7 @@ class KafkaOutageIT {
                 .until(() -> TestNode.send("GET", auction, "").body().contains("UNSOLD"));
 
         resolve(true);
-        awaitReason("A", "Kafka rejects the login");
+        awaitReason("A", "Kafka refuses the login");
         deposit();
         topics.createUser("parvi", "example");
         awaitReason("A", "the topic copies (parvi.kafka.out[1].topic) does not exist");
@@ -134,7 +134,7 @@ class KafkaOutageIT {
 
         resolve(true);
         broker.restart();
-        awaitReason("A", "Kafka rejects the login");
+        awaitReason("A", "Kafka refuses the login");
         deposit();
         topics.createUser("parvi", "example");
         write();

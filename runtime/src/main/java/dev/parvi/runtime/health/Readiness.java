@@ -112,7 +112,7 @@ public final class Readiness {
             return Verdict.notReady("no shard coordinator answers this node for " + String.join(", ", unrouted));
         return probe.fold(
                 completed -> Verdict.READY,
-                rejection -> Verdict.notReady("the probe was refused: " + rejection.message()),
+                rejection -> Verdict.notReady("the probe was rejected: " + rejection.message()),
                 notServing -> Verdict.notReady("entities do not answer: " + notServing.reason()),
                 unknown -> Verdict.notReady("entities do not answer: " + unknown.reason()));
     }

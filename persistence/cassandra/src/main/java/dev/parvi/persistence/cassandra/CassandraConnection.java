@@ -170,7 +170,7 @@ public final class CassandraConnection implements AutoCloseable {
                 failure.getAllErrors().values().stream().flatMap(List::stream).toList();
         for (var cause : causes)
             if (cause instanceof AuthenticationException refused)
-                return "Cassandra rejects the login of parvi.persistence.cassandra.user: " + refused.getMessage();
+                return "Cassandra refuses the login of parvi.persistence.cassandra.user: " + refused.getMessage();
         for (var cause : causes)
             if (root(cause) instanceof SSLException || root(cause) instanceof GeneralSecurityException)
                 return "no TLS with Cassandra at " + url.addresses() + ", see parvi.persistence.cassandra.tls: "

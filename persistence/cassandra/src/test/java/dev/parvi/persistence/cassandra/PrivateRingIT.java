@@ -74,7 +74,7 @@ final class PrivateRingIT {
                         Stream.of(
                                 "cassandra.user = cassandra",
                                 "cassandra.password-file = \"" + folder.resolve("wrong") + "\"")))
-                .hasMessageStartingWith("Cassandra rejects the login of parvi.persistence.cassandra.user: ")
+                .hasMessageStartingWith("Cassandra refuses the login of parvi.persistence.cassandra.user: ")
                 .hasMessageContaining("Provided username cassandra and/or password are incorrect");
     }
 

@@ -112,7 +112,7 @@ final class ImportCommand extends TransferCommand {
         counts.put("refused", result.refused());
         var sentence = "Imported " + counted(result.entities(), "entity", "entities") + " with "
                 + counted(result.stored() + result.wereThere(), "event", "events") + " (" + result.wereThere()
-                + " from an earlier run), skipped " + counted(result.leftOut(), "id", "ids") + ", rejected "
+                + " from an earlier run), skipped " + counted(result.leftOut(), "id", "ids") + ", refused "
                 + result.refused();
         report(out(), sentence, counts, progress);
         return (result.refused() == 0 ? StartFailure.Exit.OK : StartFailure.Exit.DAMAGE).code();

@@ -74,7 +74,7 @@ final class QueueSocket implements AutoCloseable {
         if (error == 0) return Optional.of(socket);
         socket.close();
         if (error == EPERM || error == EBUSY) return Optional.empty();
-        throw new IllegalStateException("the kernel rejects queue " + number + " with error " + error);
+        throw new IllegalStateException("the kernel refuses queue " + number + " with error " + error);
     }
 
     int number() {
