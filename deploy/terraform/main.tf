@@ -11,7 +11,7 @@ resource "helm_release" "parvi" {
   timeout          = var.timeout
   # Makes Terraform notice changes of the chart within the same version.
   description = "Chart ${substr(sha1(join("", local.files)), 0, 8)}"
-  # Rejects invalid values during the plan.
+  # Refuses invalid values during the plan.
   lint = true
 
   # The second element overrides the first, key by key.

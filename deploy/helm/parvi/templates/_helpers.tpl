@@ -143,7 +143,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- $_ := set $settings (printf "%s.tls.folder" $key) (printf "/secrets/tls-%s" $port) }}
 {{- end }}
 {{- end }}
-{{- /* During a rolling update, shards go to nodes of the latest version. Pekko rejects versions in other formats, but an image tag can have any. */}}
+{{- /* During a rolling update, shards go to nodes of the latest version. Pekko refuses versions in other formats, but an image tag can have any. */}}
 {{- $version := include "parvi.version" . }}
 {{- if not (regexMatch "^[0-9]+\\.[0-9]+\\.[0-9]+(-[0-9A-Za-z-]+)?$" $version) }}
 {{- $version = printf "0.0.1-%s" (regexReplaceAll "[^0-9A-Za-z]+" $version "-") }}

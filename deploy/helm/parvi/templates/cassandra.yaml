@@ -65,7 +65,7 @@ spec:
               value: 512M
             - name: HEAP_NEWSIZE
               value: 128M
-            # Parvi requires Paxos v2. Without it, Cassandra does not always report reliably whether an append was rejected.
+            # Parvi requires Paxos v2. Without it, Cassandra does not always report reliably whether an append was refused.
             - name: JVM_EXTRA_OPTS
               value: -Dcassandra.config.allow_system_properties=true -Dcassandra.settings.paxos_variant=v2
           ports:

@@ -4,7 +4,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Tests cause hundreds of fenced and rejected writes on purpose. -->
+  <!-- Tests cause hundreds of fenced and refused writes on purpose. -->
   <logger name="dev.parvi.persistence" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="console"/>

@@ -47,9 +47,9 @@ public final class Caller implements Function<String, List<String>> {
             accounts.accountWithdraw(
                     "alice", null, null, null, null, new BankV1WithdrawRequest().amount("41"));
             results.add("withdrawn");
-        } catch (ApiException refused) {
-            var problem = client.getObjectMapper().readValue(refused.getResponseBody(), ParviHttpProblem.class);
-            results.add("refused " + refused.getCode() + " " + problem.getCode().getValue());
+        } catch (ApiException rejected) {
+            var problem = client.getObjectMapper().readValue(rejected.getResponseBody(), ParviHttpProblem.class);
+            results.add("rejected " + rejected.getCode() + " " + problem.getCode().getValue());
         }
     }
 

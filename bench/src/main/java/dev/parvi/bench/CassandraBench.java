@@ -134,7 +134,7 @@ final class CassandraBench implements Callable<Integer> {
             node.awaitAnswer("GET", "/account/first", "");
             var load = new WrkRun(folder);
             var sent = 0L;
-            // A node that has just started may reject some of this load.
+            // A node that has just started may refuse some of this load.
             for (var turn = 0; turn < TURNS || sent < TOUCHES_MIN * entities; turn++)
                 sent += sendCommands(load, node).requests();
             inserts.run("warm-up", HTTP_CLIENTS, Duration.ofSeconds(2L * seconds));

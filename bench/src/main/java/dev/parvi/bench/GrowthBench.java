@@ -152,7 +152,7 @@ final class GrowthBench implements Callable<Integer> {
             this.count = count;
         }
 
-        /** Sends this many successful requests to each account, on average. A node that has just started may reject some more. */
+        /** Sends this many successful requests to each account, on average. A node that has just started may refuse some more. */
         void sendEach(Kind kind, long requests) {
             System.err.printf(Locale.ROOT, "sending %,d requests%n", requests * count);
             var emptyTurns = 0;

@@ -96,7 +96,7 @@ final class JournalWriter implements MeasuredWriter {
                             failed -> take(failed.actorInstanceId()).completeExceptionally(failed.cause()))
                     .match(
                             WriteMessageRejected.class,
-                            refused -> take(refused.actorInstanceId()).completeExceptionally(refused.cause()))
+                            rejected -> take(rejected.actorInstanceId()).completeExceptionally(rejected.cause()))
                     .matchAny(ofTheWholeRequest -> {})
                     .build();
         }

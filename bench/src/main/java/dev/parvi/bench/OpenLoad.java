@@ -146,7 +146,7 @@ final class OpenLoad {
      * The outcomes of the commands.
      *
      * @param goodput successful commands per second
-     * @param refused rejected commands per second
+     * @param refused commands per second that got an error status
      * @param givenUp commands per second that got no connection before their timeout
      * @param broken the number of closed connections
      * @param nanos the durations of the successful commands, ascending

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Tests that a node with a low request limit rejects excess requests and still serves the others. */
+/** Tests that a node with a low request limit refuses excess requests and still serves the others. */
 @Tag("long")
 class OverloadBenchIT {
     private static final Pattern ROW = Pattern.compile(
@@ -21,7 +21,7 @@ class OverloadBenchIT {
     Path folder;
 
     @Test
-    void excess_load_is_rejected_and_the_rest_is_executed() throws IOException {
+    void excess_load_is_refused_and_the_rest_is_executed() throws IOException {
         var json = folder.resolve("overload.json");
 
         var exit = new CommandLine(new Bench())

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /** The file system of the image in a local folder. */
 record RootFolder(Path folder) {
-    /** The time of all files, so that builds are reproducible. Java also rejects a cache if the times of its jars have changed. */
+    /** The time of all files, so that builds are reproducible. Java also refuses a cache if the times of its jars have changed. */
     static final Instant TIME = Instant.ofEpochSecond(1);
 
     static final String JAVA = "opt/java";

@@ -452,7 +452,7 @@ class ChartTest {
         "discovery, kubernetes, discovery",
         "signIn.issuer, https://id.example.org, signIn.audience is empty"
     })
-    void an_invalid_value_is_rejected_by_name(String path, String value, String named) {
+    void an_invalid_value_is_refused_by_name(String path, String value, String named) {
         assertThatThrownBy(() -> CHART.rendered("small", Map.of(path, value))).hasMessageContaining(named);
     }
 

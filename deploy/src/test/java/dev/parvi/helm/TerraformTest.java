@@ -155,7 +155,7 @@ class TerraformTest {
             sign_in  = { issuer = "https://id" }   | sign_in.audience must not be empty
             image    = { repository = "parvi:1" }  | image.repository must be a name without a tag
             """)
-    void an_invalid_value_is_rejected_with_a_clear_message(String argument, String sentence) throws IOException {
+    void an_invalid_value_is_refused_with_a_clear_message(String argument, String sentence) throws IOException {
         var image = argument.startsWith("image") ? "" : "image = { repository = \"parvi\" }\n";
         assertThat(apply(call(image + argument + "\n")).replaceAll("[\\s│]+", " "))
                 .contains(sentence);

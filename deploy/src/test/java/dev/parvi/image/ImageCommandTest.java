@@ -30,7 +30,7 @@ class ImageCommandTest {
     }
 
     @Test
-    void an_invalid_image_name_is_rejected_before_the_build() {
+    void an_invalid_image_name_is_refused_before_the_build() {
         assertThat(printed("--name", "My Image")).isEqualTo("\"My Image\" is not a valid image name.");
     }
 

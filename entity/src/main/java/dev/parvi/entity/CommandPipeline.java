@@ -93,8 +93,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         var now = command.notBefore().isAfter(clock) ? command.notBefore() : clock;
         var known = inMemory(command);
         if (known != null) return new Decision.Answer(recall(command, known));
-        var refused = version.refuse(command, now);
-        if (refused != null) return new Decision.Answer(refused);
+        var early = version.earlyOutcome(command, now);
+        if (early != null) return new Decision.Answer(early);
         if (command.method().isDeletion()) return delete(command, now);
         var before = version;
         try (var ignored = ContextLoader.of(entity.getClass())) {
@@ -197,14 +197,14 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         var events = (List<E>) persist.events();
         var next = state();
         for (var event : events) {
-            var refused = version.refuseOutput(command, "event", event);
-            if (refused != null) return new Decision.Answer(refused);
+            var rejection = version.rejectionOfOutput(command, "event", event);
+            if (rejection != null) return new Decision.Answer(rejection);
             next = entity.apply(next, event);
         }
         Message reply = ((Function<S, ? extends Message>) persist.reply()).apply(next);
         if (reply instanceof Empty) reply = command.method().reply();
-        var refused = version.refuseReply(command, reply);
-        if (refused != null) return new Decision.Answer(refused);
+        var rejection = version.rejectionOfReply(command, reply);
+        if (rejection != null) return new Decision.Answer(rejection);
         if (events.isEmpty()) return new Decision.Answer(new CommandOutcome.Completed(revision(), reply, false));
 
         var after = revision() + events.size();
@@ -285,8 +285,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
         /** Executes a query at {@code now}. If the entity's code throws, the query is rejected. */
         public CommandOutcome answer(EntityCommand query, Instant now) {
-            var refused = refuse(query, now);
-            if (refused != null) return refused;
+            var early = earlyOutcome(query, now);
+            if (early != null) return early;
             try (var ignored = ContextLoader.of(entity.getClass())) {
                 return decide(query, now)
                         .fold(
@@ -300,9 +300,9 @@ public final class CommandPipeline<S extends Message, E extends Message> {
             }
         }
 
-        /** Returns the reason to reject the command without calling the entity's code, or null. */
+        /** Returns the reason to reject or refuse the command without calling the entity's code, or null. */
         @Nullable
-        CommandOutcome refuse(EntityCommand command, Instant now) {
+        CommandOutcome earlyOutcome(EntityCommand command, Instant now) {
             if (isDeleted)
                 return Rejection.of(Rejection.Code.DELETED, "the entity was deleted permanently; use another id");
             if (command.expectedRevision() != EntityCommand.ANY_REVISION && command.expectedRevision() != revision)
@@ -322,7 +322,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
          * command.
          */
         @Nullable
-        Rejection refuseOutput(EntityCommand command, String kind, Message message) {
+        Rejection rejectionOfOutput(EntityCommand command, String kind, Message message) {
             var check = entity.type().jsonCheck();
             var fault = check.find(message);
             if (fault == null || check.find(state) != null) return null;
@@ -343,18 +343,18 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         /** Returns the outcome of a command that {@link #decide} has just answered on this thread. */
         CommandOutcome completed(EntityCommand command, ReadEffect.Reply<?> reply) {
             var dependsOnContext = command.method().isQuery() && CommandContext.wasRead();
-            var refused = refuseReply(command, reply.message());
-            return refused != null
-                    ? refused
+            var rejection = rejectionOfReply(command, reply.message());
+            return rejection != null
+                    ? rejection
                     : new CommandOutcome.Completed(revision, reply.message(), false, dependsOnContext);
         }
 
         /** Returns the reason to reject the reply, or null. */
         @Nullable
-        Rejection refuseReply(EntityCommand command, Message reply) {
-            var refused = refuseOutput(command, "reply", reply);
+        Rejection rejectionOfReply(EntityCommand command, Message reply) {
+            var rejection = rejectionOfOutput(command, "reply", reply);
             var bytes = reply.getSerializedSize();
-            if (refused != null || bytes <= replyBytesMax) return refused;
+            if (rejection != null || bytes <= replyBytesMax) return rejection;
             return Rejection.of(
                     Rejection.Code.ENTITY_FAILED,
                     "the reply of " + command.method().name() + " has " + bytes + " bytes, but at most " + replyBytesMax

@@ -251,7 +251,7 @@ class CommandPipelineTest {
     }
 
     @Test
-    void a_gap_in_the_events_is_rejected_with_its_revision() {
+    void a_gap_in_the_events_is_refused_with_its_revision() {
         send("Add", 5, "");
         var rebuilt = CommandPipeline.of(new Ledger(), "a", LIMITS);
 
@@ -259,7 +259,7 @@ class CommandPipelineTest {
     }
 
     @Test
-    void an_event_of_another_type_is_rejected_with_its_name() {
+    void an_event_of_another_type_is_refused_with_its_name() {
         var foreign = EventRecord.newBuilder().setType("bank.v1.AccountEvent").build();
 
         assertThatThrownBy(() -> pipeline.replay(foreign, 1))

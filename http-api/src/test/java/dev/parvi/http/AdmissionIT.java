@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Tests the rejection of requests under overload and above rate limits. */
+/** Tests the refusal of requests under overload and above rate limits. */
 class AdmissionIT {
     private static final String DEPOSIT = "{\"amount\": 1}";
     private static final String POST = "POST /wallet/a/deposit HTTP/1.1\r\nHost: h\r\nContent-Length: ";

@@ -30,7 +30,7 @@ final class ContractCheck {
 
     ContractCheck(String openApi) {
         document = read(openApi);
-        // The document allows additional fields, because clients should tolerate new ones. This check rejects them.
+        // The document allows additional fields, because clients should tolerate new ones. This check refuses them.
         for (var schema : document.path("components").path("schemas"))
             if (schema.has("properties")) ((ObjectNode) schema).put("additionalProperties", false);
         schemas = SchemaRegistry.withDefaultDialect(

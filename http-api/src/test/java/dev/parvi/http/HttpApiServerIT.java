@@ -254,7 +254,7 @@ class HttpApiServerIT {
     }
 
     @Test
-    void a_key_that_was_used_for_another_body_is_refused() {
+    void a_key_that_was_used_for_another_body_is_rejected() {
         deposit("{\"amount\": 1}", "Idempotency-Key", "k");
         var other = deposit("{\"amount\": 2}", "Idempotency-Key", "k");
 

@@ -51,9 +51,9 @@ final class LookupsIT {
 
     @Test
     void a_key_without_a_stored_command_is_unknown() {
-        SERVER.post("/wallet/" + id + "/refuse", "{\"code\":\"FAILED_PRECONDITION\"}", "Idempotency-Key", "refused");
+        SERVER.post("/wallet/" + id + "/refuse", "{\"code\":\"FAILED_PRECONDITION\"}", "Idempotency-Key", "rejected");
 
-        for (var key : new String[] {"refused", "never sent"}) {
+        for (var key : new String[] {"rejected", "never sent"}) {
             var outcome = SERVER.get(path(key));
             assertThat(outcome.statusCode()).isEqualTo(404);
             assertThat(outcome.body())

@@ -204,7 +204,7 @@ final class SnapshotIT {
             /guarded/a/events?snapshot=true        | calls the query Get, which does not accept an empty request: reader
             /mute/a/events?snapshot=true           | mute has no query named Get
             """)
-    void an_invalid_start_of_a_stream_is_rejected_with_the_reason(String path, String why) {
+    void an_invalid_start_of_a_stream_is_refused_with_the_reason(String path, String why) {
         SERVER.entities.forgetAttempts();
         var answer = SERVER.get(path, AS_STREAM);
         assertThat(answer.statusCode()).isEqualTo(400);

@@ -78,7 +78,7 @@ final class WalletEntity extends Entity<WalletState, WalletEvent> {
         };
     }
 
-    /** Sets the colour of the nested message with the usual enum setter, which rejects unknown numbers. */
+    /** Sets the colour of the nested message with the usual enum setter, which refuses unknown numbers. */
     private static Everything painted(Everything request) {
         return request.getNested().getColourValue() != 0
                 ? request.toBuilder().setColour(request.getNested().getColour()).build()

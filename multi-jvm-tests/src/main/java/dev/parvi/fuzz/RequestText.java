@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Creates a request from random bytes. Most requests are nearly valid, so that they are not rejected early. */
+/** Creates a request from random bytes. Most requests are nearly valid, so that they are not refused early. */
 final class RequestText {
     private static final List<String> METHODS = List.of("GET", "POST", "HEAD", "OPTIONS", "DELETE", "PUT", "PATCH");
     private static final List<String> TYPES = List.of("account", "room", "playback", "driver", "docs", "openapi.json");

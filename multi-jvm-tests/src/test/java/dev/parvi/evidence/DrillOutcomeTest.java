@@ -42,7 +42,7 @@ class DrillOutcomeTest {
     }
 
     @Test
-    void output_that_is_not_a_result_is_rejected() {
+    void output_that_is_not_a_result_is_refused() {
         assertThatIllegalStateException().isThrownBy(() -> DrillOutcome.of("parvi: no room"));
     }
 

@@ -177,7 +177,7 @@ final class ClusterKitIT {
     @Tag("long")
     @Test
     @ClusterTest(nodes = 1, store = TestStore.POSTGRES)
-    void store_faults_are_rejected_on_a_shared_postgres(TestCluster cluster) throws IOException {
+    void store_faults_are_refused_on_a_shared_postgres(TestCluster cluster) throws IOException {
         assertThat(depositWithRetries(cluster, "A", "k1")).isEqualTo("1");
         assertThat(commandOf(cluster.process("A")))
                 .contains("parvi.persistence.store=postgres://")

@@ -191,7 +191,7 @@ final class OneJvmIT {
 
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true)
-    void faults_that_require_a_process_are_rejected(TestCluster cluster) throws IOException {
+    void faults_that_require_a_process_are_refused(TestCluster cluster) throws IOException {
         for (var fault : List.of(
                 Fault.freeze("A"),
                 Fault.exhaustHeap("A"),

@@ -34,7 +34,7 @@ class PausedReceiverScenario {
     private static final int TRANSFERS = 40;
 
     @Test
-    void late_attempts_of_a_refused_withdrawal_take_no_money(TestCluster cluster) {
+    void late_attempts_of_a_rejected_withdrawal_take_no_money(TestCluster cluster) {
         var bank = new Bank(cluster.node("A"));
         warmUp(cluster);
 

@@ -17,7 +17,7 @@ class RepeatedFeedScenario {
     private static final String CONSUMER = "auction-steps";
 
     @Test
-    void a_query_after_a_restart_does_not_charge_a_winner_whose_payment_was_refused(TestCluster cluster) {
+    void a_query_after_a_restart_does_not_charge_a_winner_whose_payment_was_rejected(TestCluster cluster) {
         var bank = new Bank(cluster.node("A"));
         // The first command is slow, and the bid must arrive before the end.
         bank.deposit("warm", 1);

@@ -18,7 +18,7 @@ public interface EventLog {
      */
     CompletableFuture<AppendResult> append(Append append);
 
-    /** Returns the limits of one append. Larger ones are rejected, so callers should divide them where possible. */
+    /** Returns the limits of one append. Larger ones are refused, so callers should divide them where possible. */
     default AppendLimits appendLimits() {
         return AppendLimits.NONE;
     }

@@ -17,7 +17,7 @@ public interface StoreHealth {
      * @param appends stored appends, each with one command or several pipelined ones
      * @param events stored events
      * @param commits transactions that wrote, each with one sync of the disk
-     * @param fenced appends rejected because another writer had appended events
+     * @param fenced appends refused because another writer had appended events
      * @param failed writes that failed for other reasons, including a full queue
      * @param queued writes accepted and not yet answered
      * @param stalled the duration of the current transaction, zero if there is none

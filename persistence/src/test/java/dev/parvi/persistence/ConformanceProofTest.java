@@ -60,7 +60,7 @@ final class ConformanceProofTest {
                         "all_events_are_in_the_order_of_their_entity_with_any_page_size",
                         "a_reader_continues_with_later_events",
                         "a_reader_that_follows_many_writers_misses_nothing")
-                .doesNotContain("the_feed_of_an_empty_store_is_empty", "a_foreign_cursor_is_rejected");
+                .doesNotContain("the_feed_of_an_empty_store_is_empty", "a_foreign_cursor_is_refused");
     }
 
     @Test

@@ -85,7 +85,7 @@ public abstract class EntityWalkConformance {
     }
 
     @Test
-    void an_iteration_rejects_a_cursor_of_another_prefix() {
+    void an_iteration_refuses_a_cursor_of_another_prefix() {
         client.append("t/1", 0, "w", "one");
         for (var cursor : List.of("garbage", "\u2603", " ", "t", "12x", "u/1"))
             assertThat(failureOf(store.entities("t/", cursor, 10)))

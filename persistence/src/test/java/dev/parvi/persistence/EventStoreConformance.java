@@ -371,7 +371,7 @@ public abstract class EventStoreConformance extends FeedConformance {
     }
 
     @Test
-    void a_closed_store_rejects_requests() {
+    void a_closed_store_refuses_requests() {
         client.append("a", 0, "w", "one");
         store.close();
         assertThat(failureOf(store.append(appendOf("a", 1, "w", "two")))).isInstanceOf(NotServing.class);

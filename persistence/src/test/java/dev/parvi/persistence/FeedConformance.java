@@ -249,7 +249,7 @@ public abstract class FeedConformance extends ListConformance {
     }
 
     @Test
-    void a_foreign_cursor_is_rejected() {
+    void a_foreign_cursor_is_refused() {
         client.append("a", 0, "w", "one");
         for (var cursor : List.of("garbage", "-1", "\u2603", "no/such-cursor", "99999999999999999999999", " "))
             assertThat(failureOf(store.feed(Slices.ALL, "", cursor, 10)))

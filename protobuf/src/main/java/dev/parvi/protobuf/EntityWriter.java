@@ -22,7 +22,7 @@ final class EntityWriter {
     private final String state;
     private final String event;
     private final String context;
-    /** The signatures of the generated methods as text, to omit a factory method that Java would reject as a duplicate. */
+    /** The signatures of the generated methods as text, to omit a factory method that Java would refuse as a duplicate. */
     private final Set<String> signatures = new HashSet<>();
 
     EntityWriter(EntityModel entity, ProtoFiles files) {

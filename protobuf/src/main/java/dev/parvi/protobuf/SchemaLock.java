@@ -20,7 +20,7 @@ import java.util.Set;
 
 /**
  * The file {@code item.proto.lock} beside {@code item.proto}: the events, requests and replies as released. An
- * author creates it empty; from then on, the build adds what is new and rejects what stored data would not survive.
+ * author creates it empty; from then on, the build adds what is new and refuses what stored data would not survive.
  */
 final class SchemaLock {
     private final ProtoFiles files;

@@ -179,7 +179,7 @@ final class EntityGeneratorTest {
     }
 
     @Test
-    void a_lock_file_gets_the_released_events_and_rejects_changes_that_would_misread_them(@TempDir Path folder)
+    void a_lock_file_gets_the_released_events_and_refuses_changes_that_would_misread_them(@TempDir Path folder)
             throws IOException {
         var lock = Files.createFile(
                 Files.createDirectory(folder.resolve("mistakes")).resolve("good.proto.lock"));
@@ -214,7 +214,7 @@ final class EntityGeneratorTest {
     }
 
     @Test
-    void a_lock_file_with_only_events_gets_the_commands_and_rejects_their_removal(@TempDir Path folder)
+    void a_lock_file_with_only_events_gets_the_commands_and_refuses_their_removal(@TempDir Path folder)
             throws IOException {
         var lock = Files.writeString(
                 Files.createDirectory(folder.resolve("mistakes")).resolve("good.proto.lock"), """
@@ -244,7 +244,7 @@ final class EntityGeneratorTest {
 
     @ParameterizedTest
     @CsvSource({"Request, requests", "Reply, replies"})
-    void a_lock_file_rejects_changes_of_requests_and_replies(String message, String data, @TempDir Path folder)
+    void a_lock_file_refuses_changes_of_requests_and_replies(String message, String data, @TempDir Path folder)
             throws IOException {
         var lock = Files.createDirectory(folder.resolve("mistakes")).resolve("good.proto.lock");
         var released = """

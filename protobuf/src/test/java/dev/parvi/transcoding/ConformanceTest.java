@@ -143,7 +143,7 @@ class ConformanceTest {
                     /v1/%ED%A0%80      | /v1/{a}
                     /v1/x/%GG          | /v1/{a=**}
                     """)
-    void an_invalid_value_is_rejected_with_its_variable(String path, String template) {
+    void an_invalid_value_is_refused_with_its_variable(String path, String template) {
         assertThatThrownBy(() -> bound(template, path))
                 .isInstanceOfSatisfying(
                         BadPath.class, bad -> assertThat(bad.variable()).isEqualTo("a"))
@@ -170,7 +170,7 @@ class ConformanceTest {
                     /v1/x%2Fy          | has the segment x/y, which no request can contain; rename it
                     /v1/%4             | has a broken escape in %4; write two hex digits of UTF-8 after %
                     """)
-    void an_invalid_template_is_rejected(String template, String fault) {
+    void an_invalid_template_is_refused(String template, String fault) {
         assertThatThrownBy(() -> PathTemplate.of(template))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("the path \"" + template + "\" " + fault);
@@ -246,7 +246,7 @@ class ConformanceTest {
                     /v1/m         | /v1/n            | false
                     /v1           | /v1/**           | false
                     """)
-    void ambiguous_templates_are_rejected(String one, String other, boolean isRefused) {
+    void ambiguous_templates_are_refused(String one, String other, boolean isRefused) {
         var tree = new PathTree<String>();
         tree.add("GET", PathTemplate.of(one), one);
 

@@ -69,7 +69,7 @@ final class OpenApiToolsIT {
                             "balance 40",
                             "outcome Deposit of 40",
                             "event 40",
-                            "refused 409 failed-precondition",
+                            "rejected 409 failed-precondition",
                             "free [2026-06-30, 2026-07-01]",
                             "at 61.5");
         }

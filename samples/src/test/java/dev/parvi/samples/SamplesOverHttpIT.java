@@ -284,7 +284,7 @@ final class SamplesOverHttpIT {
                         () -> viewer.watch(watch.setPositionSeconds(90).build()).send())
                 .isInstanceOfSatisfying(
                         RejectedException.class,
-                        refused -> assertThat(refused.problem().code()).isEqualTo("deleted"));
+                        rejected -> assertThat(rejected.problem().code()).isEqualTo("deleted"));
         var left = new NextEvent<PlaybackEvent>();
         viewer.eventsAfter(0).subscribe(left);
         assertThat(left.event().isDeleted()).isTrue();

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * @param requests all open requests, with those that wait for an entity to move
  * @param running the running requests
  * @param limit the current maximum of {@code running}
- * @param refused rejected requests and closed connections since the start, by reason
+ * @param refused the numbers of refused requests and closed connections since the start, by reason
  */
 public record HttpFigures(
         long connections, long requests, long running, long queued, long limit, Map<String, Long> refused) {

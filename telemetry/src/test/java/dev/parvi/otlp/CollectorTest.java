@@ -23,7 +23,7 @@ class CollectorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost:4318", "grpc://c:4317", "http://", "http://a b"})
-    void an_invalid_endpoint_is_rejected_with_its_key(String endpoint) {
+    void an_invalid_endpoint_is_refused_with_its_key(String endpoint) {
         assertThatThrownBy(() -> collector(endpoint))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("to.endpoint")

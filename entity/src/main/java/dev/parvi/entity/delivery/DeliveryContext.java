@@ -266,7 +266,7 @@ public final class DeliveryContext implements EventContext {
     private synchronized CompletableFuture<CommandOutcome> send(EntityCommand command) {
         var fault = EntityIds.faultOf(command.id(), idBytesMax);
         if (!fault.isEmpty())
-            return refuse(command, Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "id", "the id " + fault));
+            return reject(command, Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "id", "the id " + fault));
         if (command.method().isQuery())
             return client.ask(
                     command.withKey("", false).withTrace(stored.event().getTrace()));
@@ -275,7 +275,7 @@ public final class DeliveryContext implements EventContext {
                 keyed(command, keyOf(number, command)).withTrace(stored.event().getTrace()));
     }
 
-    private CompletableFuture<CommandOutcome> refuse(EntityCommand command, Rejection invalid) {
+    private CompletableFuture<CommandOutcome> reject(EntityCommand command, Rejection invalid) {
         if (client instanceof CommandSender sender) sender.onRejected(command.withOrigin(origin), invalid);
         return CompletableFuture.completedFuture(invalid);
     }

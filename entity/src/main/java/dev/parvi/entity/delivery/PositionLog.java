@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stores the position of one worker as events of a log of its own. The store rejects the writes of a caller that does not know the last event. Each
+ * Stores the position of one worker as events of a log of its own. The store refuses the writes of a caller that does not know the last event. Each
  * call must have ended before the next one.
  */
 public final class PositionLog {
@@ -21,7 +21,7 @@ public final class PositionLog {
     private static final int DELETE_EVERY = 100;
     private static final int DELETE_AFTER_BYTES = 8 << 20;
 
-    /** Timers are stored in parts of about this size, because stores reject writes that are too large. */
+    /** Timers are stored in parts of about this size, because stores refuse writes that are too large. */
     private static final long CHANGE_BYTES = 1 << 20;
 
     private final DeliveryStore store;

@@ -17,7 +17,7 @@
  * <p><b>Results.</b> What could differ from one delivery to the next is recorded in the same log: the result of a step before the consumer gets it
  * ({@code StepRun}), and the answer to a query or list before anything that follows it takes effect ({@code RecordedAnswers}).
  *
- * <p><b>Fencing.</b> A position is an event of a log of its own ({@link dev.parvi.entity.delivery.PositionLog}). The store rejects the write of a worker
+ * <p><b>Fencing.</b> A position is an event of a log of its own ({@link dev.parvi.entity.delivery.PositionLog}). The store refuses the write of a worker
  * that does not know the last one, and this worker then continues from there. Operators change a position in the same way ({@link
  * dev.parvi.entity.delivery.Positions}). A {@link dev.parvi.entity.delivery.TransactionalConsumer} also fences the events that it handles.
  *

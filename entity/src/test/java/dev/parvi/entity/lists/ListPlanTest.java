@@ -149,7 +149,7 @@ class ListPlanTest {
     }
 
     @Test
-    void contradictory_conditions_are_rejected() {
+    void contradictory_conditions_are_refused() {
         assertRejected("seller", "is there twice", null, equal("seller", "a"), equal("seller", "b"));
         assertRejected(
                 "seller", "has a value and a range", null, equal("seller", "a"), filter("seller", Operator.TO, "b"));

@@ -25,7 +25,7 @@ final class Backoff {
         return part(whole.compareTo(MAX) < 0 ? whole : MAX, 0.5 + random / 2);
     }
 
-    /** Returns the requested delay plus up to a quarter, so that clients that were rejected together do not return together. */
+    /** Returns the requested delay plus up to a quarter, so that clients that were refused together do not return together. */
     static Duration atLeast(Duration asked, double random) {
         return part(asked, 1 + random / 4);
     }

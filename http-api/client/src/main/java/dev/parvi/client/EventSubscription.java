@@ -115,7 +115,7 @@ final class EventSubscription<E> implements Flow.Subscription {
     }
 
     private void connect() {
-        // Nodes treat a client that accepts only streams as a browser, and reject it with an empty stream instead of a
+        // Nodes treat a client that accepts only streams as a browser, and refuse it with an empty stream instead of a
         // problem.
         var request = HttpRequest.newBuilder(parvi.nodes().resolve(nodes.current(), position.path()))
                 .setHeader("Accept", "text/event-stream, application/problem+json");

@@ -135,7 +135,7 @@ public final class ParviClient implements AutoCloseable {
 
     /**
      * Returns the events of an entity after a revision, including future ones. Each subscriber receives every event once and in order. The
-     * stream reconnects automatically after failures. It ends with an error if an event is missing or the nodes reject the request. It
+     * stream reconnects automatically after failures. It ends with an error if an event is missing or the nodes refuse the request. It
      * never completes, so cancel the subscription when it is no longer needed.
      */
     public <E extends Message> Flow.Publisher<Event<E>> events(
@@ -256,7 +256,7 @@ public final class ParviClient implements AutoCloseable {
         return "/" + encoded("type", type) + "/" + encoded("id", id) + "/" + encoded("method", last);
     }
 
-    /** Returns percent-encoded UTF-8. Rejects unpaired surrogates, which would become question marks and so name another entity. */
+    /** Returns percent-encoded UTF-8. Refuses unpaired surrogates, which would become question marks and so name another entity. */
     static String encoded(String name, String text) {
         if (text.isEmpty()) throw new IllegalArgumentException(name + ": must not be empty");
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text))

@@ -47,7 +47,7 @@ final class ClientOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Idempotency-Key", "if-match", "ACCEPT", "Host", "größe"})
-    void a_header_that_would_break_requests_is_rejected(String name) {
+    void a_header_that_would_break_requests_is_refused(String name) {
         assertThatThrownBy(() -> OPTIONS.withHeader(name, "x"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("headers: ")

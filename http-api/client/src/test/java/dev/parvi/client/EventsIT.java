@@ -223,7 +223,7 @@ final class EventsIT {
     }
 
     @Test
-    void a_rejected_stream_is_an_error() {
+    void a_refused_stream_is_an_error() {
         for (var refusal : List.of(problem(404, "unknown-type", false), problem(500, "quarantined", false), page(200)))
             try (var server = HostileServer.playing(refusal);
                     var parvi = ParviClient.connect(server.url())) {

@@ -382,7 +382,7 @@ final class RetryIT {
     }
 
     @Test
-    void invalid_ids_and_keys_are_rejected() throws IOException {
+    void invalid_ids_and_keys_are_refused() throws IOException {
         try (var parvi = ParviClient.connect(dead())) {
             assertThatThrownBy(() -> AccountHttpClient.of(parvi, "half \ud800").deposit(DEPOSIT))
                     .hasMessage("id: contains an unpaired surrogate");

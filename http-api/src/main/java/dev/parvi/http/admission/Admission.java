@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Limits the requests that a node accepts: it processes as many at once as it can answer in time, queues a few more for a short time, and
- * rejects the others with a delay for the retry.
+ * refuses the others with a delay for the retry.
  */
 public final class Admission {
     /** Whether the latency of a request indicates the load. */
@@ -100,7 +100,7 @@ public final class Admission {
             onRefused.accept(overloaded());
     }
 
-    /** Rejects requests that have waited too long. Call it every few milliseconds. */
+    /** Refuses requests that have waited too long. Call it every few milliseconds. */
     public void sweep(long nowNanos) {
         limiter.sweep(nowNanos);
     }
@@ -130,7 +130,7 @@ public final class Admission {
         return limiter.load();
     }
 
-    /** Returns the numbers of rejected requests since the start, by reason. */
+    /** Returns the numbers of refused requests since the start, by reason. */
     public Map<String, Long> refused() {
         return counters.toMap();
     }
@@ -140,7 +140,7 @@ public final class Admission {
         return new NotAdmitted(false, "this node is overloaded", retryAfter());
     }
 
-    /** Random, so that rejected clients do not return together. */
+    /** Random, so that refused clients do not return together. */
     private static int retryAfter() {
         return ThreadLocalRandom.current().nextInt(1, RETRY_SECONDS_MAX + 1);
     }

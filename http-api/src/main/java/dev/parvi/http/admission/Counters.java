@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts rejected and closed connections and requests since the start, by reason. */
+/** Counts refused and closed connections and requests since the start, by reason. */
 final class Counters {
     private final Map<Reason, LongAdder> counts = new EnumMap<>(Reason.class);
 

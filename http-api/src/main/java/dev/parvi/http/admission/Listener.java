@@ -109,7 +109,7 @@ public final class Listener {
         return connections.size();
     }
 
-    /** Returns the number of rejected and closed connections since the start, by reason. */
+    /** Returns the number of refused and closed connections since the start, by reason. */
     public Map<String, Long> cuts() {
         return counters.toMap();
     }

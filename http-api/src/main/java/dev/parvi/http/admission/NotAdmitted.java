@@ -1,6 +1,6 @@
 package dev.parvi.http.admission;
 
-/** A request was rejected before any of its work was done. Without a stack trace, because rejections can be frequent. */
+/** A request was refused before any of its work was done. Without a stack trace, because refusals can be frequent. */
 public final class NotAdmitted extends RuntimeException {
     private final boolean isRate;
     private final int retryAfterSeconds;

@@ -32,7 +32,7 @@ final class Rates<K> {
         return nanosEach == 0;
     }
 
-    /** Takes a token. Returns 0, or the nanoseconds until one is available. A rejected request takes no token. */
+    /** Takes a token. Returns 0, or the nanoseconds until one is available. A refused request takes no token. */
     long take(K key, long nowNanos) {
         var stripe = stripes.get(Math.floorMod(spread(key.hashCode()), STRIPES));
         synchronized (stripe) {

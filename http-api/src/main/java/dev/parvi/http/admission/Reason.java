@@ -2,7 +2,7 @@ package dev.parvi.http.admission;
 
 import java.util.Locale;
 
-/** The reasons for rejecting or closing a connection or a request. */
+/** The reasons for refusing or closing a connection or a request. */
 enum Reason {
     /** The head of a request did not arrive in time. */
     SLOW_HEAD,

@@ -8,9 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Limits the number of running requests, with a short queue in front. A rejection costs nearly as much as a response, and a client that is
- * rejected immediately sends its next request immediately, so a short wait slows it down. The newest request is served first: under lasting
- * overload, most requests are then served early and the others are rejected in time, instead of all being served late.
+ * Limits the number of running requests, with a short queue in front. A refusal costs nearly as much as a response, and a client that is
+ * refused immediately sends its next request immediately, so a short wait slows it down. The newest request is served first: under lasting
+ * overload, most requests are then served early and the others are refused in time, instead of all being served late.
  */
 final class RequestLimiter {
     private final int requestsMax;
@@ -53,7 +53,7 @@ final class RequestLimiter {
         return requests < requestsMax && (running < limit.get() || queue.size() < queueMax);
     }
 
-    /** Rejects requests that have waited too long. */
+    /** Refuses requests that have waited too long. */
     void sweep(long nowNanos) {
         var over = new ArrayList<Waiting>();
         synchronized (this) {

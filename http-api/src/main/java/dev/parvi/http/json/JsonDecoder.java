@@ -21,7 +21,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 
 /**
- * Reads protobuf's canonical JSON in a single strict pass. Rejects input that {@code JsonFormat} accepts: duplicate fields and map keys,
+ * Reads protobuf's canonical JSON in a single strict pass. Refuses input that {@code JsonFormat} accepts: duplicate fields and map keys,
  * invalid UTF-8, unpaired surrogates, and data after the value. The parser's position is the path of the invalid field, so errors need no
  * second pass.
  */
@@ -232,7 +232,7 @@ final class JsonDecoder {
         }
     }
 
-    /** The parser rejects duplicate names. This method also rejects different spellings of one key, such as 1 and 1.0. */
+    /** The parser refuses duplicate names. This method also refuses different spellings of one key, such as 1 and 1.0. */
     private void readMap(JsonParser parser, MessageShape.Field field, Message.Builder message) throws IOException {
         requireObject(parser);
         var key = field.messageShape().fields().get(0);

@@ -183,7 +183,7 @@ final class ScalarText {
         return names.toString();
     }
 
-    /** Applies JSON's number grammar. Rejects other numbers that Java accepts, such as {@code 0x1p3} or {@code 1d}. */
+    /** Applies JSON's number grammar. Refuses other numbers that Java accepts, such as {@code 0x1p3} or {@code 1d}. */
     private static void requireJsonNumber(String text) {
         var at = digits(text, text.startsWith("-") ? 1 : 0, true);
         if (at > 0 && at < text.length() && text.charAt(at) == '.') at = digits(text, at + 1, false);

@@ -104,7 +104,7 @@ public final class Rules {
                 all.add(toViolation(violation.toProto(), message.getDescriptorForType(), path));
             }
         } catch (ValidationException | RuntimeException unchecked) {
-            // Such as a division by zero. A message that cannot be validated is rejected.
+            // Such as a division by zero. A message that cannot be validated is refused.
             all.add(new Violation(path, NOT_CHECKED, "its rules cannot be applied to it: " + unchecked.getMessage()));
         }
     }

@@ -5,7 +5,7 @@
  * dev.parvi.http.validation.Violation} of a message. Only requests are validated, never stored events: a rule that becomes stricter must
  * not make an entity's history unreadable.
  *
- * <p>Protovalidate has no time limit for a rule. {@code CelLoopLimit} therefore rejects rules with deeply nested loops at start, and bounds
+ * <p>Protovalidate has no time limit for a rule. {@code CelLoopLimit} therefore refuses rules with deeply nested loops at start, and bounds
  * the number of elements that the remaining ones iterate over.
  *
  * <p>This package does not depend on HTTP.

@@ -126,7 +126,7 @@ class AdmissionTest {
     }
 
     @Test
-    void rejected_clients_get_different_retry_times() {
+    void refused_clients_get_different_retry_times() {
         var admission = admission(1, 0);
         for (var n = 0; n < 200; n++) enter(admission, "a", LONG_WAIT);
 

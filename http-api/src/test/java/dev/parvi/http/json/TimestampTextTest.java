@@ -81,7 +81,7 @@ class TimestampTextTest {
                 "2026-07-01 09:30:00Z",
                 "\u0662\u0660\u0662\u0666-07-01T09:30:00Z"
             })
-    void an_invalid_time_is_rejected_with_its_text(String text) {
+    void an_invalid_time_is_refused_with_its_text(String text) {
         assertThatThrownBy(() -> read(text)).isInstanceOf(BadValue.class).hasMessageContaining(text);
     }
 
@@ -103,7 +103,7 @@ class TimestampTextTest {
     }
 
     @Test
-    void invalid_times_are_rejected_by_protobuf() {
+    void invalid_times_are_refused_by_protobuf() {
         assertThat(TimestampText.print(Timestamp.newBuilder().setNanos(-1).build()))
                 .isNull();
         assertThat(TimestampText.print(

@@ -102,7 +102,7 @@ final class RulesTest {
     }
 
     @Test
-    void too_many_iterations_are_rejected_in_advance() {
+    void too_many_iterations_are_refused_in_advance() {
         var full = GOOD.toBuilder()
                 .addAllLines(
                         Collections.nCopies(999, Line.newBuilder().setPrice(1).build()));
@@ -113,7 +113,7 @@ final class RulesTest {
     }
 
     @Test
-    void a_value_that_makes_a_rule_fail_is_rejected() {
+    void a_value_that_makes_a_rule_fail_is_refused() {
         assertThat(rules.check(Divided.newBuilder().setBy(3).build())).isEmpty();
         assertThat(rules.check(Divided.newBuilder().setBy(0).build()))
                 .extracting(Violation::rule)
@@ -128,7 +128,7 @@ final class RulesTest {
     }
 
     @Test
-    void three_nested_loops_are_rejected_at_the_start() {
+    void three_nested_loops_are_refused_at_the_start() {
         assertThatThrownBy(() -> rules(Deep.getDescriptor()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("parvi.validation.test.Deep nests loops 3 deep");

@@ -257,7 +257,7 @@ final class ReplayCode {
         try (var in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
             if (in == null) throw new IllegalStateException("there is no class file of " + type.getName());
             var bytes = in.readAllBytes();
-            // Newer compilers write the same instructions, but ASM rejects unknown class file versions.
+            // Newer compilers write the same instructions, but ASM refuses unknown class file versions.
             bytes[VERSION_OFFSET] = (byte) Math.min(bytes[VERSION_OFFSET], LATEST_VERSION);
             var node = new ClassNode();
             new ClassReader(bytes).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);

@@ -267,7 +267,7 @@ class JournalPlugin extends AsyncWriteJournal {
             return sizeBytes <= limits.bytesMax() && records.size() <= limits.recordsMax();
         }
 
-        /** Returns a final rejection, because the store would reject the same events again. */
+        /** Returns a final rejection, because the store would refuse the same events again. */
         Rejection tooLarge(AppendLimits limits) {
             return Rejection.of(
                     Rejection.Code.ENTITY_FAILED,

@@ -30,7 +30,7 @@ final class CompiledClass {
     private final Set<String> called = new HashSet<>();
 
     CompiledClass(byte[] bytes) {
-        // Newer compilers write the same structures, but ASM rejects unknown class file versions.
+        // Newer compilers write the same structures, but ASM refuses unknown class file versions.
         bytes[VERSION_OFFSET] = (byte) Math.min(bytes[VERSION_OFFSET], Opcodes.V24);
         new ClassReader(bytes).accept(node, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
         for (var method : node.methods) method.instructions.forEach(this::note);

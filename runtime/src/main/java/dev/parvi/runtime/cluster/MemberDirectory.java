@@ -87,7 +87,7 @@ public final class MemberDirectory {
             if (!Files.exists(kept)) {
                 var draft = folder.resolve(UUID.randomUUID() + ".draft");
                 // The store keeps this name durably.
-                // If a power loss deleted it here, the store would reject the cluster.
+                // If a power loss deleted it here, the store would refuse the cluster.
                 Files.writeString(
                         draft,
                         "cluster-" + UUID.randomUUID().toString().substring(0, 8),

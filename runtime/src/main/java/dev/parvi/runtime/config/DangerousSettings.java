@@ -119,7 +119,7 @@ public final class DangerousSettings {
     private record Danger(String key, Predicate<Config> isPresent, String reason) {}
 
     /**
-     * Rejects a joining node whose number of shards differs from that of the cluster. Only a comparison of both configurations can detect
+     * Refuses a joining node whose number of shards differs from that of the cluster. Only a comparison of both configurations can detect
      * this. Two such nodes would forward the same command to each other endlessly. Pekko creates this class by its name in the
      * configuration.
      */

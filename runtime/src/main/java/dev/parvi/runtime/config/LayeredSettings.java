@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * The settings of a node in order of precedence: command line, environment, file, overlay, defaults. Provides the source of each value, and
- * rejects unknown keys.
+ * refuses unknown keys.
  */
 public final class LayeredSettings {
     private static final String COMMAND_LINE = "command line";

@@ -171,7 +171,7 @@ public record NodeSettings(
     }
 
     /**
-     * Returns whether the host can be part of a URI, because the other nodes find this one by a URI. Java rejects hosts with an underscore.
+     * Returns whether the host can be part of a URI, because the other nodes find this one by a URI. Java refuses hosts with an underscore.
      */
     private static boolean isUrlHost(String host) {
         try {

@@ -132,7 +132,7 @@ public final class ManagementServer implements AutoCloseable {
 
     /**
      * Adds a route that waits for other components. It uses separate threads, so that the other routes always respond. Requests are
-     * rejected if too many wait.
+     * refused if too many wait.
      */
     public ManagementServer onSlow(String method, String path, Function<Request, Answer> handler) {
         return onSlow(method, path, BODY_MAX, handler);

@@ -27,7 +27,7 @@ record OriginGuard(Set<String> names) {
                 names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet()));
     }
 
-    /** Returns the rejection, or an empty result if the request is allowed. */
+    /** Returns the refusal, or an empty result if the request is allowed. */
     Optional<Answer> refusal(Request request) {
         if (PUBLIC_PATHS.contains(request.uri().getPath())) return Optional.empty();
         var host = request.header("Host").orElse("").toLowerCase(Locale.ROOT).replaceFirst(":\\d+$", "");

@@ -128,7 +128,7 @@ class ConsoleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/edge%2Faccount", "/edg%65/account"})
-    void a_path_with_hidden_segments_is_rejected(String path) throws Exception {
+    void a_path_with_hidden_segments_is_refused(String path) throws Exception {
         assertThat(get(path).statusCode()).isIn(400, 404);
     }
 

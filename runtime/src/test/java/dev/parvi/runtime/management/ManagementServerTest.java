@@ -68,7 +68,7 @@ class ManagementServerTest {
         "DELETE /quick, 405, accepts only",
         "GET /none, 404, 'the routes are /any/**, /fails, /large, /one/*, /quick, /ready, /slow'",
     })
-    void an_unknown_route_is_rejected_with_the_existing_ones(String line, int status, String expected)
+    void an_unknown_route_is_refused_with_the_existing_ones(String line, int status, String expected)
             throws IOException {
         assertThat(send(line, "", "")).startsWith("HTTP/1.1 " + status).contains(expected);
     }
@@ -137,7 +137,7 @@ class ManagementServerTest {
                 "PUT /quick | Host: 127.0.0.1:9080 | 200",
                 "PUT /quick | Host: 10.0.0.7:9080;Origin: https://ops.example | 200",
             })
-    void requests_of_other_origins_are_rejected(String line, String headers, int status) throws IOException {
+    void requests_of_other_origins_are_refused(String line, String headers, int status) throws IOException {
         assertThat(send(line, headers.replace(";", "\r\n") + "\r\n", "x")).startsWith("HTTP/1.1 " + status);
     }
 

@@ -36,7 +36,7 @@ public final class AuctionSteps extends AuctionConsumer {
         var price = WithdrawRequest.newBuilder().setAmount(sale.getPrice()).build();
         context.await(AccountClient.of(context)
                 .withdraw(sale.getWinner(), price)
-                .handle((balance, refusal) -> refusal == null ? passOn(sale, context) : remind(context))
+                .handle((balance, rejection) -> rejection == null ? passOn(sale, context) : remind(context))
                 .thenCompose(next -> next));
     }
 
@@ -45,7 +45,7 @@ public final class AuctionSteps extends AuctionConsumer {
         var price = DepositRequest.newBuilder().setAmount(sale.getPrice()).build();
         return AuctionClient.of(context)
                 .settle(context.id(), SettleRequest.getDefaultInstance())
-                .handle((view, refusal) -> refusal == null ? sale.getSeller() : sale.getWinner())
+                .handle((view, rejection) -> rejection == null ? sale.getSeller() : sale.getWinner())
                 .thenCompose(account -> AccountClient.of(context).deposit(account, price));
     }
 

@@ -14,7 +14,7 @@ public final class TransferSteps extends TransferConsumer {
         var withdrawal = WithdrawRequest.newBuilder().setAmount(request.getAmount());
         context.await(AccountClient.of(context)
                 .withdraw(request.getFrom(), withdrawal.build())
-                .handle((balance, refusal) -> refusal == null ? Status.STATUS_WITHDRAWN : Status.STATUS_REFUSED)
+                .handle((balance, rejection) -> rejection == null ? Status.STATUS_WITHDRAWN : Status.STATUS_REFUSED)
                 .thenCompose(status -> report(status, context)));
     }
 

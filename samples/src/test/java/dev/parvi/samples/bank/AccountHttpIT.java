@@ -190,9 +190,9 @@ final class AccountHttpIT {
     private static String failure(Runnable call) {
         try {
             call.run();
-            return "nothing was refused";
-        } catch (RejectedException refused) {
-            var problem = refused.problem();
+            return "nothing was rejected";
+        } catch (RejectedException rejected) {
+            var problem = rejected.problem();
             return problem.status() + " " + problem.code() + " "
                     + problem.fields().stream().map(field -> field.name()).toList();
         }

@@ -35,7 +35,7 @@ final class RoomUnderPartitionIT {
             var answers = asked.stream().map(CompletableFuture::join).toList();
             assertThat(answers)
                     .containsOnlyOnce("held")
-                    .filteredOn("refused"::equals)
+                    .filteredOn("rejected"::equals)
                     .hasSize(GUESTS - 1);
         }
     }
@@ -59,7 +59,7 @@ final class RoomUnderPartitionIT {
         return hold.sendAsync().handle((reply, failure) -> failure).thenCompose(failure -> {
             if (failure == null) return CompletableFuture.completedFuture("held");
             if (failure instanceof OutcomeUnknownException) return settle(hold);
-            return CompletableFuture.completedFuture(failure instanceof RejectedException ? "refused" : "" + failure);
+            return CompletableFuture.completedFuture(failure instanceof RejectedException ? "rejected" : "" + failure);
         });
     }
 }

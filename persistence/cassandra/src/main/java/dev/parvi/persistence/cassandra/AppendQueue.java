@@ -70,7 +70,7 @@ final class AppendQueue {
         }
     }
 
-    /** Rejects new writes, and waits up to this time for accepted ones. */
+    /** Refuses new writes, and waits up to this time for accepted ones. */
     void close(long timeoutNanos) {
         lock.lock();
         try {
@@ -246,7 +246,7 @@ final class AppendQueue {
             return CompletableFuture.completedFuture(null);
         }
 
-        /** Runs the appends of a rejected group separately, because some of them may be retries that were already stored. */
+        /** Runs the appends of a refused group separately, because some of them may be retries that were already stored. */
         private CompletableFuture<?> oneByOne(List<AppendWrite> group, Runnable slot) {
             var all = CompletableFuture.<Object>completedFuture(null);
             for (var each : group)

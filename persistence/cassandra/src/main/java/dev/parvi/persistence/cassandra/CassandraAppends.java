@@ -89,7 +89,7 @@ final class CassandraAppends {
     private CompletableFuture<Optional<AppendResult>> attempt(Append append) {
         var hold = fences.find(append.entity());
         if (hold != null && hold.tail().head() == append.expectedRevision()) return write(append, hold.tail());
-        // The entity had no events when it was recovered. The append is a conditional write, so it is rejected if that
+        // The entity had no events when it was recovered. The append is a conditional write, so it is refused if that
         // has changed.
         var known = append.expectedRevision() == 0 ? partitions.find(append.entity()) : null;
         if (known != null && !known.exists()) return write(append, known);
@@ -133,7 +133,7 @@ final class CassandraAppends {
                     forget(append.entity());
                     if (failure != null && !RequestFailure.isTransient(unwrap(failure)))
                         return CompletableFuture.<AppendResult>failedFuture(unresolved(append, unwrap(failure)));
-                    // NotServing only means that requests are rejected while the cluster does not answer. The cause to
+                    // NotServing only means that requests are refused while the cluster does not answer. The cause to
                     // report is the request that got no response.
                     var why = failure == null || unwrap(failure) instanceof NotServing ? last : failure;
                     return later(tries).thenCompose(paused -> resolve(append, why, since, tries + 1));

@@ -109,7 +109,7 @@ final class Cql {
      */
     Statement<?> add(Append append, PartitionState after) {
         var rows = rows(append, after, true);
-        // The driver must not retry it: a rejected retry would hide that the first attempt may have been executed.
+        // The driver must not retry it: a refused retry would hide that the first attempt may have been executed.
         return rows.size() == 1
                 ? ((BoundStatement) rows.get(0))
                         .setConsistencyLevel(scope.quorum())

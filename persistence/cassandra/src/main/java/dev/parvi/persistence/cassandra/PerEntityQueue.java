@@ -56,7 +56,7 @@ final class PerEntityQueue<W> {
             }
             var slot = new Slot();
             var end = run.start(group, slot);
-            // A group that is already complete is not handled by a callback: thousands of rejected writes would
+            // A group that is already complete is not handled by a callback: thousands of refused writes would
             // recurse.
             if (end.isDone()) leave(lane, slot);
             else end.whenComplete((done, failure) -> onDone(lane, slot));

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether the cluster can provide the guarantees of the store, before the store serves requests. Rejects the cluster or logs
+ * Checks whether the cluster can provide the guarantees of the store, before the store serves requests. Refuses the cluster or logs
  * warnings.
  */
 final class RingChecks {
@@ -34,7 +34,7 @@ final class RingChecks {
     }
 
     /**
-     * Rejects a cluster whose Paxos version could return less than what was committed, or does not report whether a request was proposed
+     * Refuses a cluster whose Paxos version could return less than what was committed, or does not report whether a request was proposed
      * before it failed. Checks every node of this datacenter, because each node has its own setting.
      */
     void requirePaxos() {
@@ -47,7 +47,7 @@ final class RingChecks {
     }
 
     /**
-     * Rejects a scope that differs from that of earlier nodes: two parts of a cluster that use different replicas would not fence each
+     * Refuses a scope that differs from that of earlier nodes: two parts of a cluster that use different replicas would not fence each
      * other. The first node stores its choice with a transaction of all datacenters.
      */
     void requireSameVotingReplicas() {

@@ -49,8 +49,8 @@ final class EntityImport {
     private long stored;
 
     /** The entity cannot be imported, or only in part. The message names the entity and the reason. */
-    static final class Rejected extends RuntimeException {
-        Rejected(String sentence) {
+    static final class NotImported extends RuntimeException {
+        NotImported(String sentence) {
             super(sentence, null, false, false);
         }
     }
@@ -73,11 +73,11 @@ final class EntityImport {
             answer(() -> store.replay(entity, found, found, 1, last::add));
         } catch (UnusableStore unreadable) {
             if (!(unreadable.getCause() instanceof DamagedRecord)) throw unreadable;
-            throw new Rejected(entity + " is in the store up to revision " + found + ", and that event cannot be read: "
-                    + unreadable.getMessage());
+            throw new NotImported(entity + " is in the store up to revision " + found
+                    + ", and that event cannot be read: " + unreadable.getMessage());
         }
         if (last.isEmpty() || !last.get(0).writer().equals(writer))
-            throw new Rejected(entity + " is in the store up to revision " + found + ", but not from an import of "
+            throw new NotImported(entity + " is in the store up to revision " + found + ", but not from an import of "
                     + persistenceId + ": it was not changed");
         lastFound = last.get(0).record();
     }
@@ -94,7 +94,7 @@ final class EntityImport {
     void end() {
         flush();
         if (read < found)
-            throw new Rejected(entity + " is in the store up to revision " + found + ", but the journal's "
+            throw new NotImported(entity + " is in the store up to revision " + found + ", but the journal's "
                     + persistenceId + " replays only " + read + " events: it has changed since the import");
     }
 
@@ -110,7 +110,7 @@ final class EntityImport {
 
     private void requireSame(ByteString record, JournalEvent event) {
         if (record.equals(lastFound)) return;
-        throw new Rejected(entity + " has another event at revision " + found + " than number " + event.sequenceNr()
+        throw new NotImported(entity + " has another event at revision " + found + " than number " + event.sequenceNr()
                 + " of the journal's " + persistenceId
                 + ": the journal or the mapping has changed since it was imported");
     }
@@ -127,7 +127,7 @@ final class EntityImport {
         var append = new Append(entity, head, writer, batch);
         var isStored = answer(() -> store.append(append)).fold(done -> true, fenced -> false);
         if (!isStored)
-            throw new Rejected("another writer has appended events to " + entity + " after revision " + head
+            throw new NotImported("another writer has appended events to " + entity + " after revision " + head
                     + " during the import");
         stored += batch.size();
         batch.clear();
@@ -137,7 +137,7 @@ final class EntityImport {
     /** Creates the record in which Parvi stores events, without the outcome of a command. */
     private ByteString record(JournalEvent event) {
         if (event.payload().isEmpty() && event.serializerId() == 0)
-            throw new Rejected("number " + event.sequenceNr() + " of the journal's " + persistenceId
+            throw new NotImported("number " + event.sequenceNr() + " of the journal's " + persistenceId
                     + " has no payload: it was written by a release before 0.60");
         ByteString payload;
         String type;
@@ -147,7 +147,7 @@ final class EntityImport {
             type = message.getDescriptorForType().getFullName();
         } catch (RuntimeException thrown) {
             flush();
-            throw new Rejected("the mapping failed at number " + event.sequenceNr() + " of the journal's "
+            throw new NotImported("the mapping failed at number " + event.sequenceNr() + " of the journal's "
                     + persistenceId + ", and " + entity + " ends at revision " + (found + stored) + ": " + thrown);
         }
         var millis = event.time().toEpochMilli();

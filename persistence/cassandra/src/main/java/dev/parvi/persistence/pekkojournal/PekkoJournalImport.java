@@ -40,7 +40,7 @@ public final class PekkoJournalImport {
      * Imports every persistence id that the mapping accepts. An entity that cannot be imported is reported, and the import continues.
      * Throws {@link UnusableStore} if the journal or the store is unavailable for too long.
      *
-     * @param onRefusal receives rejected entities from one thread at a time
+     * @param onRefusal receives refused entities from one thread at a time
      * @param onProgress called about once a second
      */
     public Result run(Consumer<Refusal> onRefusal, Consumer<Progress> onProgress) {
@@ -75,7 +75,7 @@ public final class PekkoJournalImport {
             var writer = new EntityImport(store, persistenceId, target.get(), mapping);
             writer.begin();
             replay.obstacle().ifPresent(why -> {
-                throw new EntityImport.Rejected("the journal's " + persistenceId + " cannot be replayed: " + why
+                throw new EntityImport.NotImported("the journal's " + persistenceId + " cannot be replayed: " + why
                         + "; skip it in the mapping, or repair the journal");
             });
             try {
@@ -86,7 +86,7 @@ public final class PekkoJournalImport {
                 stored.add(writer.stored());
                 wereThere.add(writer.found());
             }
-        } catch (EntityImport.Rejected refusal) {
+        } catch (EntityImport.NotImported refusal) {
             refused.increment();
             synchronized (this) {
                 onRefusal.accept(new Refusal(persistenceId, String.valueOf(refusal.getMessage())));
@@ -98,7 +98,7 @@ public final class PekkoJournalImport {
         try {
             return work.get();
         } catch (RuntimeException thrown) {
-            throw new EntityImport.Rejected("the mapping failed at " + persistenceId + ": " + thrown);
+            throw new EntityImport.NotImported("the mapping failed at " + persistenceId + ": " + thrown);
         }
     }
 

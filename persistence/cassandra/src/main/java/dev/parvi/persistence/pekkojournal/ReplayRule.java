@@ -36,7 +36,7 @@ final class ReplayRule {
         }
         if (window.size() == filter.windowSize()) keep(window.removeFirst());
         if (event.writer().equals(writer)) onSameWriter(event);
-        else if (oldWriters.contains(event.writer())) reject(event, Fate.OLD_WRITER);
+        else if (oldWriters.contains(event.writer())) onInvalid(event, Fate.OLD_WRITER);
         else onNewWriter(event);
     }
 
@@ -57,7 +57,7 @@ final class ReplayRule {
 
     private void onSameWriter(JournalEvent event) {
         if (event.sequenceNr() < highest) {
-            reject(event, Fate.OUT_OF_ORDER);
+            onInvalid(event, Fate.OUT_OF_ORDER);
             return;
         }
         window.addLast(event);
@@ -84,7 +84,7 @@ final class ReplayRule {
         window.addLast(event);
     }
 
-    private void reject(JournalEvent event, Fate fate) {
+    private void onInvalid(JournalEvent event, Fate fate) {
         if (filter.mode() == Mode.FAIL) fail(event);
         else if (filter.mode() == Mode.WARN) window.addLast(event);
         else onDecided.accept(event, fate);

@@ -99,7 +99,7 @@ class PekkoJournalImportIT {
 
     @Tag("long")
     @Test
-    void an_entity_of_another_writer_is_rejected_and_the_others_are_imported() {
+    void an_entity_of_another_writer_is_refused_and_the_others_are_imported() {
         application.own("cart|1").store("a");
         application.own("cart|2").store("b");
         var foreign = new Record(JournalRecord.getDefaultInstance().toByteString(), "");
@@ -140,7 +140,7 @@ class PekkoJournalImportIT {
 
     @Tag("long")
     @Test
-    void an_entity_without_remaining_events_is_rejected() {
+    void an_entity_without_remaining_events_is_refused() {
         application.own("cart|1").store("a");
         var other = new Record(JournalRecord.getDefaultInstance().toByteString(), "");
         store.append(new Append("cart/1", 0, "an owner", List.of(other))).join();
@@ -155,7 +155,7 @@ class PekkoJournalImportIT {
 
     @Tag("long")
     @Test
-    void a_journal_whose_replay_changed_is_rejected() {
+    void a_journal_whose_replay_changed_is_refused() {
         var stale = application.own("cart|1");
         var fresh = application.own("cart|1");
         stale.store("stale");
@@ -176,7 +176,7 @@ class PekkoJournalImportIT {
 
     @Tag("long")
     @Test
-    void an_unreplayable_history_is_rejected_before_anything_is_stored() {
+    void an_unreplayable_history_is_refused_before_anything_is_stored() {
         application.own("cart|1").store("a", "b", "c");
         try (var session = StockRing.administrator()) {
             session.execute("DELETE FROM " + keyspace

@@ -101,7 +101,7 @@ class StartErrorsIT {
     }
 
     @Test
-    void a_dangerous_setting_is_rejected_with_the_reason() throws Exception {
+    void a_dangerous_setting_is_refused_with_the_reason() throws Exception {
         assertUserError(
                 2,
                 "pekko.cluster.min-nr-of-members must stay 1: ",
@@ -132,7 +132,7 @@ class StartErrorsIT {
     }
 
     @Test
-    void a_store_of_another_cluster_is_rejected_until_it_is_claimed() throws Exception {
+    void a_store_of_another_cluster_is_refused_until_it_is_claimed() throws Exception {
         var store = List.of("--store", "sqlite:" + folder.resolve("shared.db"));
         assertThat(exitCode(store, "first", "run", "--port", "0", "--management-port", "0", "--stop-when-ready"))
                 .isZero();

@@ -84,7 +84,7 @@ final class DiskMount implements AutoCloseable {
         disk.hold();
     }
 
-    /** Discards all data that was not synced and rejects all requests. */
+    /** Discards all data that was not synced and refuses all requests. */
     void cutPower() {
         disk.losePower();
     }

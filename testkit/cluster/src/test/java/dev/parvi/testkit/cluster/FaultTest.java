@@ -98,7 +98,7 @@ final class FaultTest {
     }
 
     @Test
-    void invalid_arguments_are_rejected_with_a_suggestion() {
+    void invalid_arguments_are_refused_with_a_suggestion() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Fault.partition("A B C"))
                 .withMessageContaining("two sides");

@@ -65,7 +65,7 @@ final class RelaysIT {
     }
 
     @Test
-    void unknown_callers_are_rejected() throws IOException {
+    void unknown_callers_are_refused() throws IOException {
         var call = call(b, 3);
         assertThat(call.getInputStream().read()).isEqualTo(-1);
         b.stays("");

@@ -60,7 +60,7 @@ final class AnswerCounts {
         return count == null ? 0 : count.sum();
     }
 
-    /** Returns the number of rejections by reason. */
+    /** Returns the number of rejections and refusals by reason. */
     Map<String, Long> refusals() {
         var counts = new TreeMap<String, Long>();
         refusals.forEach((why, count) -> counts.put(why, count.sum()));

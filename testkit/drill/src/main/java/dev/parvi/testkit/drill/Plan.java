@@ -48,7 +48,7 @@ record Plan(
         return idPrefix.isEmpty() && server == null;
     }
 
-    /** Returns whether clients make {@link Transfers}. They need the samples, and rules for access would reject them. */
+    /** Returns whether clients make {@link Transfers}. They need the samples, and rules for access would refuse them. */
     boolean hasTransfers() {
         var bank = List.of("account", "transfer");
         return alwaysStoring.containsAll(bank)

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Clients that use the samples {@code account} and {@code transfer} as the customers of a bank do, with entities that no other client uses.
  *
- * <p>Each transfer has a payer of its own. Half of the payers get money only after their transfer was refused: a refusal that is decided a
+ * <p>Each transfer has a payer of its own. Half of the payers get money only after their transfer was refused: a rejected withdrawal that is decided a
  * second time then takes this money.
  */
 final class Transfers {

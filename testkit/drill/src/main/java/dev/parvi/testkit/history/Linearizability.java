@@ -55,7 +55,7 @@ public final class Linearizability {
     }
 
     /**
-     * One operation as its client observed it. Leave out rejected operations and reads without an answer: they carry no information.
+     * One operation as its client observed it. Leave out rejected or refused operations and reads without an answer: they carry no information.
      *
      * @param expected the expected value of a compare-and-set
      * @param value the value that was read, or that was to be written

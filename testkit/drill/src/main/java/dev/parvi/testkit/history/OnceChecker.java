@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A key has one effect and one outcome: the journal has it at most once, with an outcome of that revision. All clients that used the key
- * got the same answer. A key that was only ever rejected is not stored.
+ * got the same answer. A key that was only ever rejected or refused is not stored.
  */
 final class OnceChecker implements Checker {
     @Override

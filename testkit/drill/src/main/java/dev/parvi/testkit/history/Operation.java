@@ -58,7 +58,7 @@ public final class Operation {
         end(End.ANSWERED, revision, ReplyHash.UNKNOWN, false);
     }
 
-    /** Records that the last attempt was rejected. If no other attempt went without an answer, nothing was stored and nothing will be. */
+    /** Records that the last attempt was rejected or refused. If no other attempt went without an answer, nothing was stored and nothing will be. */
     public void refused() {
         end(End.REFUSED, 0, ReplyHash.UNKNOWN, false);
     }

@@ -49,7 +49,7 @@ public record Verdict(Counts counts, Map<String, Long> violations, List<String> 
      * @param acknowledged acknowledgements of stored commands, repeated ones included
      * @param replayed acknowledgements that came from the stored outcome of an earlier attempt
      * @param answered queries, and commands that stored nothing
-     * @param refused rejected commands and queries
+     * @param refused commands and queries that an entity rejected or a node refused
      * @param undecided commands and queries with an unknown outcome
      * @param retried operations with an attempt that went without an answer
      * @param stored commands in the journals of these entities
