@@ -51,10 +51,10 @@ import scala.runtime.BoxedUnit;
 /**
  * Owns one entity: recovers its state, and stores the events and sends the replies that its {@link Sequencer} decides. A failed write stops the
  * actor, because its state in memory is ahead of the store. The next command starts a new actor, which recovers the state. After a
- * tombstone is stored or recovered, the actor deletes all snapshots, and the earlier events if no consumer can need them.
+ * tombstone is stored or recovered, its {@link HistoryPurge} begins.
  */
 final class EntityActor<S extends Message, E extends Message> extends AbstractPersistentActor
-        implements Owner<PendingCommand> {
+        implements Owner<PendingCommand>, HistoryPurge.Host {
     private static final Logger log = LoggerFactory.getLogger(EntityActor.class);
 
     static final String DISPATCHER = "pekko.actor.entity-dispatcher";
@@ -67,7 +67,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private final CommandPipeline<S, E> pipeline;
     private final Sequencer<PendingCommand> sequencer;
     private final Watchers watchers = new Watchers();
-    private final HistoryPurge removal = new HistoryPurge();
+    private final HistoryPurge purge = new HistoryPurge(this);
     private final IndexedEvents indexed;
     private final Procedure<Object> onEventStored = event -> onEventStored();
     private final RecoveryProgress recovered;
@@ -126,7 +126,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         node.onStopped(type, end, live);
         var lost = new OutcomeUnknown("the entity stopped before the command was stored");
         sequencer.abandon(pending -> send(pending, lost));
-        removal.abandon(this::sendNotPurged);
+        purge.abandon();
         refuseUndecided();
         watchers.abandon(this::sendHead);
     }
@@ -180,7 +180,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
             return;
         }
         node.onRecovered(type, nanos);
-        if (pipeline.isDeleted()) remove();
+        if (pipeline.isDeleted()) purge.begin();
         else if (live.storedRevision() - snapshotRevision >= node.settings().snapshotEvery()) save(pipeline.snapshot());
     }
 
@@ -215,15 +215,10 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         else if (message instanceof HeadWatch watch) onWatch(watch);
         else if (message instanceof Callback callback) onCallback(callback);
         else if (message instanceof EntityStop) onStop();
-        else if (message instanceof SaveSnapshotSuccess) onSnapshotEnded();
+        else if (message instanceof SaveSnapshotSuccess) purge.onSnapshotEnded();
         else if (message instanceof SaveSnapshotFailure failure) onSnapshotFailure(failure);
-        else if (message instanceof DeleteMessagesSuccess) onEventsRemoved();
-        else if (message instanceof DeleteMessagesFailure failure) onUnremoved(failure.cause());
-        else if (message instanceof DeleteSnapshotsSuccess) removal.onDone(this::sendDeleted);
-        else if (message instanceof DeleteSnapshotsFailure failure) onUnremoved(failure.cause());
-        else if (message instanceof HistoryPurge.Retry) remove();
         else if (message instanceof Quarantine.End) leaveQuarantine();
-        else unhandled(message);
+        else if (!purge.receive(message)) unhandled(message);
     }
 
     private void onDelivered(TimedCommand delivered) {
@@ -306,7 +301,10 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     @Override
     public void answer(PendingCommand pending, CommandOutcome outcome, int events) {
-        deliver(pending.decided(outcome, events));
+        var now = System.nanoTime();
+        if (pending.decided(outcome, events).confirmsDeletion()) purge.confirm(pending);
+        else send(pending, outcome);
+        node.count(pending, pipeline.revision(), now, log);
     }
 
     @Override
@@ -331,7 +329,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     private void onEventStored() {
         publish(live.storedRevision() + 1);
-        if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) remove();
+        if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) purge.begin();
         sequencer.onStored(live.storedRevision());
         if (snapshots != null && !snapshots.isEmpty() && snapshots.getFirst().getRevision() <= live.storedRevision())
             save(snapshots.removeFirst());
@@ -357,21 +355,13 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void save(SnapshotRecord snapshot) {
-        removal.onSnapshotBegun();
+        purge.onSnapshotBegun();
         snapshotRevision = snapshot.getRevision();
         saveSnapshot(snapshot);
     }
 
-    /** Sends the outcome of a command. The reply to a deletion is sent when this actor has deleted what it may. */
-    private void deliver(PendingCommand pending) {
-        var now = System.nanoTime();
-        if (!pending.confirmsDeletion() || removal.isDone()) send(pending, pending.outcome());
-        else if (removal.await(pending)) remove();
-        else sendNotPurged(pending);
-        node.count(pending, pipeline.revision(), now, log);
-    }
-
-    private void send(PendingCommand pending, CommandOutcome outcome) {
+    @Override
+    public void send(PendingCommand pending, CommandOutcome outcome) {
         var isFailure = outcome instanceof NotServing || outcome instanceof OutcomeUnknown;
         if (isFailure || node.ownsEntities()) reply(pending, outcome);
         else node.ifOwner(pending.command(), outcome, confirmed -> reply(pending, confirmed));
@@ -391,41 +381,27 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     // Deletion of the history before a tombstone
 
-    private void remove() {
-        if (!removal.begins()) return;
-        when(Purger.isUnused(node.store(), type, persistenceId, live.storedRevision()), (isUnused, failure) -> {
-            if (failure != null) onUnremoved(failure);
-            else if (Boolean.TRUE.equals(isUnused)) deleteMessages(live.storedRevision() - 1);
-            else onEventsRemoved();
-        });
+    @Override
+    public void checkEventsUnused(BiConsumer<@Nullable Boolean, @Nullable Throwable> then) {
+        when(Purger.isUnused(node.store(), type, persistenceId, live.storedRevision()), then);
     }
 
-    private void onEventsRemoved() {
-        removal.onEventsRemoved();
-        removeSnapshots();
+    @Override
+    public void deleteEvents() {
+        deleteMessages(live.storedRevision() - 1);
     }
 
-    private void onSnapshotEnded() {
-        removal.onSnapshotEnded();
-        removeSnapshots();
+    @Override
+    public void deleteAllSnapshots() {
+        deleteSnapshots(SnapshotSelectionCriteria.latest());
     }
 
-    private void removeSnapshots() {
-        if (removal.reachesSnapshots()) deleteSnapshots(SnapshotSelectionCriteria.latest());
-    }
-
-    private void onUnremoved(Throwable cause) {
+    @Override
+    public void retryLater(Object message, Throwable cause) {
         log.warn("{} is deleted, but its history is not completely removed: {}", persistenceId, cause.toString());
-        removal.onFailed(this::sendNotPurged);
-        HistoryPurge.Retry.after(node.settings().quarantineRetry(), getContext());
-    }
-
-    private void sendDeleted(PendingCommand pending) {
-        send(pending, pending.outcome());
-    }
-
-    private void sendNotPurged(PendingCommand pending) {
-        send(pending, new OutcomeUnknown("the entity is deleted, but some of its data may remain"));
+        var system = getContext().getSystem();
+        system.scheduler()
+                .scheduleOnce(node.settings().quarantineRetry(), getSelf(), message, system.dispatcher(), getSelf());
     }
 
     // Failure and shutdown
@@ -444,7 +420,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         getContext().stop(getSelf());
     }
 
-    /** A rejection by the store concerns the first command that waits. */
+    /** If the cause is a rejection, it concerns the first command that waits. */
     private void abandon(Throwable cause) {
         node.onUnstored(persistenceId, cause);
         end = End.FAILED;
@@ -459,7 +435,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
                             : StoreFailures.toOutcome(cause));
     }
 
-    /** Stops the actor: a rejected write also leaves the state in memory ahead of the store. */
+    /** Stops the actor: a refused write also leaves the state in memory ahead of the store. */
     @Override
     public void onPersistRejected(Throwable cause, Object event, long revision) {
         onPersistFailure(cause, event, revision);
@@ -471,7 +447,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         var cause = failure.cause().toString();
         if (!hasNoSnapshot) log.warn("{}: no snapshot at {}: {}", persistenceId, revision, cause);
         hasNoSnapshot = true;
-        onSnapshotEnded();
+        purge.onSnapshotEnded();
     }
 
     private void leaveQuarantine() {

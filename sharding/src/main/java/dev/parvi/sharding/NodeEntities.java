@@ -127,7 +127,7 @@ final class NodeEntities {
         metrics(type).onRecovered(nanos);
     }
 
-    /** Records that a write of the entity failed or was rejected. */
+    /** Records that a write of the entity failed or was refused. */
     void onUnstored(String entity, Throwable cause) {
         unstored.increment();
         live.onFailure(entity, StoreFailures.words(cause));

@@ -5,7 +5,7 @@
  * {@code EntityActor} owns one entity. It decides a command on the state that includes all earlier decisions, and does not wait for the
  * store. The events join the next write, and the outcome waits in its {@link dev.parvi.entity.outcomes.Sequencer} until this write and all earlier ones are stored.
  *
- * <p><b>Fencing.</b> Two nodes may temporarily both act as the owner of an entity. The store resolves the conflict: it rejects the write of
+ * <p><b>Fencing.</b> Two nodes may temporarily both act as the owner of an entity. The store resolves the conflict: it refuses the write of
  * the outdated owner. The actor of that owner replies to all waiting callers that nothing was stored, and stops. Each other answer waits for
  * {@link dev.parvi.entity.ownership.Ownership}, because the store is not asked for a query or a rejection.
  *
