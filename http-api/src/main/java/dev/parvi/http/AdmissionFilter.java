@@ -5,7 +5,7 @@ import dev.parvi.http.admission.NotAdmitted;
 import dev.parvi.http.admission.Permit;
 import dev.parvi.http.admission.Proxies;
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 
 /** Applies admission control to requests. Throws a {@link Refusal} with the time for a retry if a request is not admitted. */
@@ -34,25 +34,18 @@ final class AdmissionFilter {
         if (target.isChange()) admitted(() -> admission.requireRate(target.entity()));
     }
 
-    /** Starts a command or a query when a permit is available. */
-    void enter(PendingAnswer answer, Duration maxWait, Consumer<Permit> begin) {
-        enter(Admission.Work.TIMED, answer, maxWait, begin);
-    }
-
-    /** Starts a request that reads only the store. */
-    void enterLookup(PendingAnswer answer, Duration maxWait, Runnable begin) {
-        enter(Admission.Work.UNTIMED, answer, maxWait, permit -> begin.run());
-    }
-
-    private void enter(Admission.Work work, PendingAnswer answer, Duration maxWait, Consumer<Permit> begin) {
+    /** Completes with a permit, which the response releases. Fails with a {@link Refusal} if none is available in time. */
+    CompletableFuture<Permit> enter(Admission.Work work, PendingAnswer answer, Duration maxWait) {
+        var entered = new CompletableFuture<Permit>();
         admission.enter(
                 work,
                 maxWait,
                 permit -> {
-                    answer.holds(permit);
-                    answer.attempt(() -> begin.accept(permit));
+                    answer.setPermit(permit);
+                    entered.complete(permit);
                 },
-                refused -> answer.refuse(refusal(refused)));
+                refused -> entered.completeExceptionally(refusal(refused)));
+        return entered;
     }
 
     /** Reserves memory for a body that has grown. */

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
@@ -36,28 +35,19 @@ final class BodyReader {
         this.bytesMax = bytesMax;
     }
 
-    /**
-     * Passes the body to the consumer when it has arrived. A body that arrived together with the headers is passed at once and without a
-     * copy, and exceptions of {@code consumer} are thrown to the caller. Otherwise such an exception becomes the response.
-     */
-    void read(HttpRequest request, Duration timeout, PendingAnswer answer, Consumer<byte[]> consumer) {
+    /** Completes with the body when it has arrived: at once and without a copy if it arrived together with the headers. */
+    CompletableFuture<byte[]> read(HttpRequest request, Duration timeout, PendingAnswer answer) {
         var entity = request.entity();
         if (entity instanceof HttpEntity.Strict strict) {
             requireAnnouncedSize(strict);
-            answer.holdsBody(Body.whole(admissionFilter, strict.data().length()));
-            consumer.accept(strict.data().toArrayUnsafe());
-            return;
+            answer.setBody(Body.whole(admissionFilter, strict.data().length()));
+            return CompletableFuture.completedFuture(strict.data().toArrayUnsafe());
         }
         if (RequestHead.expectsContinue(request)) requireAnnouncedSize(entity);
         var body = new Body(admissionFilter, bytesMax, bytesMax + DISCARDED_BYTES_MAX);
-        answer.holdsBody(body);
-        read(entity, timeout, body).whenComplete((bytes, failure) -> {
-            answer.client().bodyArrived();
-            answer.attempt(() -> {
-                if (failure instanceof Refusal refusal) throw refusal;
-                consumer.accept(bytes);
-            });
-        });
+        answer.setBody(body);
+        return read(entity, timeout, body)
+                .whenComplete((bytes, failure) -> answer.client().bodyArrived());
     }
 
     /** Completes with the body. Fails with a {@link Refusal} if the body is too large, too slow or incomplete. */

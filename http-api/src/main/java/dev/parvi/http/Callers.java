@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.headers.TlsSessionInfo;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
@@ -26,6 +25,8 @@ final class Callers {
     private static final String AUTHORIZATION = "authorization";
     /** Pekko's scheduler refuses delays of several months. */
     private static final long STREAM_SECONDS_MAX = 86_400;
+
+    private static final CompletableFuture<?> SIGNED_IN = CompletableFuture.completedFuture(true);
 
     private final SignIn signIn;
     private final HttpSettings settings;
@@ -55,7 +56,7 @@ final class Callers {
         if (settings.tls().clientCertificates() == ClientCertificates.OFF) return Principal.ANONYMOUS;
         var session = request.getHeader(TlsSessionInfo.class).map(TlsSessionInfo::getSession);
         if (session.filter(settings.tls()::endIfExpired).isPresent()) {
-            answer.endsConnection();
+            answer.closeAfterwards();
             throw refusal(ProblemKind.UNAUTHENTICATED, "the client certificate has expired", "Bearer");
         }
         return session.map(Principal::of).orElse(Principal.ANONYMOUS);
@@ -66,31 +67,26 @@ final class Callers {
     }
 
     /**
-     * Runs {@code next} when the sender of the request has signed in: now, and then exceptions are thrown to the caller, or as a task for
-     * {@code later}, when a new key of the identity provider has arrived. A request without a principal is refused before its body is read,
-     * unless the rule permits everybody.
+     * Completes when the sender of the request has signed in: at once, or when a new key of the identity provider has arrived. A request
+     * without a principal is refused before its body is read, unless the rule permits everybody.
      */
-    void signIn(
-            HttpRequest request,
-            Routes.Destination destination,
-            PendingAnswer answer,
-            Runnable next,
-            Consumer<Runnable> later) {
+    CompletableFuture<?> signIn(HttpRequest request, Routes.Destination destination, PendingAnswer answer) {
         if (audit.isOn())
             answer.setAudit(outcome -> audit.write(
                     destination.isChange(), answer.caller().id(), destination.action(), destination.entity(), outcome));
-        if (!settings.isClosed() || answer.caller().isSignedIn()) {
-            next.run();
-            return;
-        }
+        if (!settings.isClosed() || answer.caller().isSignedIn()) return SIGNED_IN;
         var found = signIn.find(credentials(request, answer));
-        Runnable begin = () -> {
-            answer.setPrincipal(principal(found));
-            if (!answer.caller().isSignedIn() && !destination.access().isForEverybody()) throw unauthenticated();
-            next.run();
-        };
-        if (found.isDone()) begin.run();
-        else found.whenCompleteAsync((principal, refused) -> later.accept(begin), executor);
+        if (!found.isDone())
+            return found.handleAsync((principal, refused) -> accept(found, destination, answer), executor);
+        return CompletableFuture.completedFuture(accept(found, destination, answer));
+    }
+
+    private static Principal accept(
+            CompletableFuture<Principal> found, Routes.Destination destination, PendingAnswer answer) {
+        var principal = principal(found);
+        answer.setPrincipal(principal);
+        if (!principal.isSignedIn() && !destination.access().isForEverybody()) throw unauthenticated();
+        return principal;
     }
 
     private static Principal principal(CompletableFuture<Principal> found) {

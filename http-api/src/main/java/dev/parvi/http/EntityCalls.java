@@ -6,9 +6,11 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.UnknownEnumValue;
+import dev.parvi.http.admission.Admission;
 import dev.parvi.http.streams.EntityHistory;
 import dev.parvi.traces.RequestSpan;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
@@ -22,7 +24,7 @@ final class EntityCalls {
     private final BodyReader bodies;
     private final HttpSettings settings;
     private final Answers answers;
-    private final InFlight inFlight;
+    private final Retries retries;
     private final AdmissionFilter admissionFilter;
     private final Callers callers;
     private final FreshKeys keys = new FreshKeys();
@@ -34,7 +36,7 @@ final class EntityCalls {
             BodyReader bodies,
             HttpSettings settings,
             Answers answers,
-            InFlight inFlight,
+            Retries retries,
             AdmissionFilter admissionFilter,
             Callers callers) {
         this.client = client;
@@ -43,39 +45,33 @@ final class EntityCalls {
         this.bodies = bodies;
         this.settings = settings;
         this.answers = answers;
-        this.inFlight = inFlight;
+        this.retries = retries;
         this.admissionFilter = admissionFilter;
         this.callers = callers;
     }
 
-    /** Processes a request. Throws a {@link Refusal} for faults that are found before the body has arrived. */
-    void call(HttpRequest request, Target target, PendingAnswer pending) {
+    /** Responds to a command or a query. Throws a {@link Refusal} for faults that are found before the body has arrived. */
+    CompletableFuture<HttpResponse> call(HttpRequest request, Target target, PendingAnswer pending) {
         requireMethod(request, target);
         requireCapacity(target);
-        var isRead = Allow.isRead(request);
-        var head = RequestHead.of(request, settings);
-        var exchange = new Exchange(target, head, isRead, pending);
-        if (target.route().method().isDeletion())
-            exchange.ask(target.route().method().request());
-        else if (isRead || Allow.isDelete(request))
-            exchange.ask(messages.ofParameters(request, target), BodyFormat.JSON);
-        else bodies.read(request, head.timeout(), pending, body -> exchange.ask(body, request));
+        var exchange = new Exchange(target, RequestHead.of(request, settings), Allow.isRead(request), pending);
+        return exchange.decode(request).thenCompose(message -> exchange.send(message, exchange::completed));
     }
 
     /**
      * Sends an empty request to a query, and responds with what {@code shown} returns for its reply. Throws a {@link Refusal} that names
      * {@code parameter} if the query does not accept an empty request.
      */
-    void query(
+    CompletableFuture<HttpResponse> query(
             Target target,
             String parameter,
             RequestHead head,
             PendingAnswer pending,
             Function<CommandOutcome.Completed, HttpResponse> shown) {
-        pending.countsFor(target.route().metrics());
+        pending.setMetrics(target.route().metrics());
         var request = messages.empty(target.route(), parameter);
         requireCapacity(target);
-        new Exchange(target, head, true, pending).ask(request, shown);
+        return new Exchange(target, head, true, pending).send(request, shown);
     }
 
     /** If rules apply, only commands that they permit count for the rate of the entity. Otherwise callers without access could use it up. */
@@ -115,7 +111,7 @@ final class EntityCalls {
         private final RequestHead head;
         private final boolean isRead;
         private final PendingAnswer pending;
-        private final long startedNanos = inFlight.nanoTime();
+        private final long startedNanos = System.nanoTime();
         private BodyFormat format = BodyFormat.JSON;
         private String key = "";
         private @Nullable MinRevisionQuery lenient;
@@ -127,33 +123,49 @@ final class EntityCalls {
             this.pending = pending;
         }
 
-        void ask(byte[] body, HttpRequest request) {
-            var sent = BodyFormat.ofRequest(RequestHead.mediaType(request), body);
-            ask(messages.ofBody(body, sent, target, request), sent);
-        }
-
-        void ask(Message request, BodyFormat sent) {
-            format = target.isBinaryReply()
-                    ? BodyFormat.ofReply(head.accept(), sent)
-                    : BodyFormat.ofJsonReply(head.accept());
-            ask(request);
-        }
-
-        void ask(Message request) {
-            ask(request, this::completed);
-        }
-
-        void ask(Message request, Function<CommandOutcome.Completed, HttpResponse> shown) {
+        /** Completes with the valid request message, from the parameters or the body. */
+        CompletableFuture<Message> decode(HttpRequest request) {
             var method = target.route().method();
+            if (method.isDeletion()) return CompletableFuture.completedFuture(method.request());
+            if (isRead || Allow.isDelete(request)) {
+                var message = messages.ofParameters(request, target);
+                chooseFormat(BodyFormat.JSON);
+                return CompletableFuture.completedFuture(message);
+            }
+            return bodies.read(request, head.timeout(), pending).thenApply(body -> {
+                var sent = BodyFormat.ofRequest(RequestHead.mediaType(request), body);
+                var message = messages.ofBody(body, sent, target, request);
+                chooseFormat(sent);
+                return message;
+            });
+        }
+
+        /** Checks the access rule, waits for a permit, asks the entity, and converts its outcome. */
+        CompletableFuture<HttpResponse> send(Message request, Function<CommandOutcome.Completed, HttpResponse> shown) {
             requireNoneMatchOnQuery();
             var sender = sender();
             callers.requireAccess(target.access(), target.id(), request, pending);
             if (settings.isClosed()) admissionFilter.requireRate(target);
-            if (!method.isQuery()) key = head.key().isEmpty() ? keys.next() : head.key();
             var deadlineNanos = startedNanos + head.timeout().toNanos();
+            var command = command(request, deadlineNanos);
+            return admissionFilter
+                    .enter(Admission.Work.TIMED, pending, head.timeout())
+                    .thenCompose(permit -> retries.ask(sender, command, deadlineNanos, permit::waits))
+                    .thenApply(outcome -> response(outcome, request, shown));
+        }
+
+        private void chooseFormat(BodyFormat sent) {
+            format = target.isBinaryReply()
+                    ? BodyFormat.ofReply(head.accept(), sent)
+                    : BodyFormat.ofJsonReply(head.accept());
+        }
+
+        private EntityCommand command(Message request, long deadlineNanos) {
+            var method = target.route().method();
+            if (!method.isQuery()) key = head.key().isEmpty() ? keys.next() : head.key();
             var span = RequestSpan.begin(target.route().type().name(), target.id(), method.name(), head.trace());
             pending.setSpan(span);
-            var command = new EntityCommand(
+            return new EntityCommand(
                     target.route().type(),
                     target.id(),
                     method,
@@ -161,21 +173,9 @@ final class EntityCalls {
                     key,
                     head.key().isEmpty(),
                     head.expectedRevision(),
-                    Instant.now().plusNanos(deadlineNanos - inFlight.nanoTime()),
+                    Instant.now().plusNanos(deadlineNanos - System.nanoTime()),
                     pending.caller().id(),
                     span.traceparent());
-            admissionFilter.enter(
-                    pending,
-                    head.timeout(),
-                    permit -> new RetryingAsk(
-                                    sender,
-                                    command,
-                                    inFlight,
-                                    settings.waiting(),
-                                    deadlineNanos,
-                                    permit::waits,
-                                    outcome -> answer(outcome, request, shown))
-                            .start());
         }
 
         private EntityClient sender() {
@@ -193,22 +193,16 @@ final class EntityCalls {
                     ProblemKind.INVALID_HEADER, "If-None-Match", "is for queries; a command takes If-Match");
         }
 
-        private void answer(
+        private HttpResponse response(
                 CommandOutcome outcome, Message request, Function<CommandOutcome.Completed, HttpResponse> shown) {
             pending.setCountedAs(word(outcome));
-            try {
-                var response = outcome.<HttpResponse>fold(
-                        shown,
-                        rejection -> rejected(rejection, request),
-                        notServing -> Answers.notServing(notServing, key),
-                        unknown -> Answers.unknown(
-                                unknown,
-                                key,
-                                RequestPath.ofOutcome(target.route().type(), target.id(), key)));
-                pending.give(lenient == null ? response : lenient.marked(response));
-            } catch (RuntimeException | Error failure) {
-                pending.fail(failure);
-            }
+            var response = outcome.<HttpResponse>fold(
+                    shown,
+                    rejection -> rejected(rejection, request),
+                    notServing -> Answers.notServing(notServing, key),
+                    unknown -> Answers.unknown(
+                            unknown, key, RequestPath.ofOutcome(target.route().type(), target.id(), key)));
+            return lenient == null ? response : lenient.marked(response);
         }
 
         /** Converts a rejection to a response. A rejection that an unknown enum number caused becomes an invalid request. */

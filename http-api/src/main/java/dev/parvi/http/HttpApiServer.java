@@ -33,18 +33,18 @@ public final class HttpApiServer {
 
     private final Listener listener;
     private final RequestHandler handler;
-    private final InFlight inFlight;
+    private final Retries retries;
     private final Admission admission;
     private final TlsSettings tls;
     private @Nullable CompletableFuture<Void> drained;
 
     private HttpApiServer(
-            Listener listener, RequestHandler handler, InFlight inFlight, Admission admission, TlsSettings tls) {
+            Listener listener, RequestHandler handler, Retries retries, Admission admission, TlsSettings tls) {
         this.tls = tls;
         this.admission = admission;
         this.listener = listener;
         this.handler = handler;
-        this.inFlight = inFlight;
+        this.retries = retries;
     }
 
     /**
@@ -65,8 +65,8 @@ public final class HttpApiServer {
         var admissionFilter =
                 new AdmissionFilter(admission, settings.admission().proxies());
         var bodies = new BodyReader(system, settings.limits().bodyBytesMax(), admissionFilter);
-        var inFlight = new InFlight(system, admission::sweep);
-        var pages = Pages.of(types, settings.toContract());
+        var retries = new Retries(system, settings.waiting(), admission::sweep);
+        var pages = new PageRequests(routes, Pages.of(types, settings.toContract()), settings);
         var streams = new EventStreams(
                 history,
                 settings.streams(),
@@ -77,8 +77,8 @@ public final class HttpApiServer {
         var messages = new RequestMessages(codecs, rules, settings.limits());
         var callers = new Callers(signIn, settings, system.dispatcher());
         var calls = new EntityCalls(
-                client, history, messages, bodies, settings, answers, inFlight, admissionFilter, callers);
-        var listReplies = new ListReplies(system, client, messages, settings, answers, inFlight, callers);
+                client, history, messages, bodies, settings, answers, retries, admissionFilter, callers);
+        var listReplies = new ListReplies(system, client, messages, settings, answers, retries, callers);
         var lookups = new Lookups(history, streams, calls, listReplies, settings, answers, admissionFilter, callers);
         var handler = new RequestHandler(routes, pages, lookups, calls, bodies, settings, admissionFilter, callers);
         try {
@@ -90,9 +90,9 @@ public final class HttpApiServer {
                     settings.connections(),
                     settings.echoRoute() ? new EchoRoute(handler) : handler);
             return CompletableFuture.completedFuture(
-                    new HttpApiServer(listener, handler, inFlight, admission, settings.tls()));
+                    new HttpApiServer(listener, handler, retries, admission, settings.tls()));
         } catch (IOException | RuntimeException failure) {
-            inFlight.stop();
+            retries.stop();
             return CompletableFuture.failedFuture(notBound(settings, failure));
         }
     }
@@ -143,14 +143,14 @@ public final class HttpApiServer {
     private CompletableFuture<Void> drainOnce(Duration limit) {
         var leaving = limit.compareTo(LEAVING_TIME) < 0 ? limit : LEAVING_TIME;
         handler.closeConnections();
-        inFlight.endAfter(limit);
+        retries.endAfter(limit);
         var left = new CompletableFuture<Void>();
-        inFlight.after(leaving, () -> left.complete(null));
+        retries.after(leaving, () -> left.complete(null));
         return listener.unbind()
                 .thenCombine(left, (done, nothing) -> limit.minus(leaving).plus(ANSWER_TIME))
                 .thenCompose(listener::terminate)
                 .handle((done, failure) -> {
-                    inFlight.stop();
+                    retries.stop();
                     return null;
                 });
     }

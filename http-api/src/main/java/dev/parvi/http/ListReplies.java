@@ -28,7 +28,7 @@ final class ListReplies {
     private final RequestMessages messages;
     private final HttpSettings settings;
     private final Answers answers;
-    private final InFlight inFlight;
+    private final Retries retries;
     private final Callers callers;
 
     ListReplies(
@@ -37,14 +37,14 @@ final class ListReplies {
             RequestMessages messages,
             HttpSettings settings,
             Answers answers,
-            InFlight inFlight,
+            Retries retries,
             Callers callers) {
         this.system = system;
         this.client = client;
         this.messages = messages;
         this.settings = settings;
         this.answers = answers;
-        this.inFlight = inFlight;
+        this.retries = retries;
         this.callers = callers;
     }
 
@@ -67,7 +67,7 @@ final class ListReplies {
             this.head = head;
             this.pending = pending;
             // Earlier than that of the request, so that one slow entity does not prevent the response.
-            this.deadlineNanos = inFlight.nanoTime() + head.timeout().toNanos() / 10 * 9;
+            this.deadlineNanos = System.nanoTime() + head.timeout().toNanos() / 10 * 9;
         }
 
         /** Returns the response with the entities of the page that still exist. */
@@ -102,13 +102,10 @@ final class ListReplies {
                     "",
                     true,
                     EntityCommand.ANY_REVISION,
-                    Instant.now().plusNanos(deadlineNanos - inFlight.nanoTime()),
+                    Instant.now().plusNanos(deadlineNanos - System.nanoTime()),
                     pending.caller().id(),
                     head.trace());
-            var outcome = new CompletableFuture<CommandOutcome>();
-            new RetryingAsk(client, command, inFlight, settings.waiting(), deadlineNanos, () -> {}, outcome::complete)
-                    .start();
-            return outcome.thenApply(settled -> shown(entity, settled));
+            return retries.ask(client, command, deadlineNanos, () -> {}).thenApply(outcome -> shown(entity, outcome));
         }
 
         private byte[] shown(EntityHead entity, CommandOutcome outcome) {

@@ -11,6 +11,7 @@ import dev.parvi.http.admission.Admission;
 import dev.parvi.http.admission.NotAdmitted;
 import dev.parvi.metrics.HttpFigures;
 import dev.parvi.metrics.RequestMetrics;
+import dev.parvi.tasks.Daemons;
 import dev.parvi.traces.RequestSpan;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
@@ -43,7 +43,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
     private final Map<EntityType<?, ?>, Map<EntityType.Method, RequestMetrics>> methods = new IdentityHashMap<>();
     private final FreshKeys keys = new FreshKeys();
     private final Admission admission;
-    private final InFlight inFlight;
+    private final Retries retries;
     private final ExecutorService callbacks;
     private final Set<CompletableFuture<CommandOutcome>> unsettled = ConcurrentHashMap.newKeySet();
     private volatile boolean isDraining;
@@ -61,12 +61,11 @@ public final class LocalClient implements EntityClient, AutoCloseable {
             methods.put(type, ofType);
         }
         this.admission = new Admission(settings.admission(), system.dispatcher());
-        this.inFlight = new InFlight(system, admission::sweep);
-        var number = new AtomicInteger();
+        this.retries = new Retries(system, settings.waiting(), admission::sweep);
+        var threads = Daemons.numbered("parvi-client");
         var loader = Thread.currentThread().getContextClassLoader();
         this.callbacks = Executors.newCachedThreadPool(work -> {
-            var thread = new Thread(work, "parvi-client-" + number.incrementAndGet());
-            thread.setDaemon(true);
+            var thread = threads.newThread(work);
             thread.setContextClassLoader(loader);
             return thread;
         });
@@ -74,7 +73,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
 
     @Override
     public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
-        var startedNanos = inFlight.nanoTime();
+        var startedNanos = System.nanoTime();
         var metrics = methods.getOrDefault(command.type(), Map.of()).get(command.method());
         if (metrics == null)
             return CompletableFuture.completedFuture(Rejection.of(
@@ -84,7 +83,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
         try {
             requireValid(command);
         } catch (Refusal refusal) {
-            metrics.onAnswered(refusal.problem().kind().code(), inFlight.nanoTime() - startedNanos);
+            metrics.onAnswered(refusal.problem().kind().code(), System.nanoTime() - startedNanos);
             return CompletableFuture.completedFuture(rejection(refusal.problem()));
         }
         var span = RequestSpan.begin(
@@ -92,7 +91,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
         var answer = new CompletableFuture<CommandOutcome>();
         var unused = send(command.withTrace(span.traceparent()), startedNanos).thenAccept(outcome -> {
             var word = EntityCalls.word(outcome);
-            metrics.onAnswered(word, inFlight.nanoTime() - startedNanos);
+            metrics.onAnswered(word, System.nanoTime() - startedNanos);
             span.end(word);
             callBack(() -> answer.complete(outcome));
         });
@@ -139,16 +138,9 @@ public final class LocalClient implements EntityClient, AutoCloseable {
         var latest = now.plus(settings.waiting().requestTimeoutMax());
         var deadline = command.deadline().isAfter(latest) ? latest : command.deadline();
         var timeout = deadline.isAfter(now) ? Duration.between(now, deadline) : Duration.ZERO;
-        new RetryingAsk(
-                        this::attempt,
-                        ofClient(command, deadline),
-                        inFlight,
-                        settings.waiting(),
-                        startedNanos + timeout.toNanos(),
-                        () -> {},
-                        settled::complete)
-                .start();
-        if (isClosed) inFlight.endAll();
+        retries.ask(this::attempt, ofClient(command, deadline), startedNanos + timeout.toNanos(), () -> {})
+                .thenAccept(settled::complete);
+        if (isClosed) retries.stop();
         return settled;
     }
 
@@ -214,7 +206,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
     /** Refuses new calls. Completes when those in progress have ended, which they do after {@code limit} at the latest. */
     public CompletableFuture<Void> drain(Duration limit) {
         isDraining = true;
-        inFlight.endAfter(limit);
+        retries.endAfter(limit);
         return CompletableFuture.allOf(unsettled.toArray(CompletableFuture<?>[]::new));
     }
 
@@ -223,8 +215,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
     public void close() {
         isDraining = true;
         isClosed = true;
-        inFlight.stop();
-        inFlight.endAll();
+        retries.stop();
         callbacks.shutdown();
     }
 }

@@ -4,6 +4,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.http.admission.Admission;
 import dev.parvi.http.streams.EntityHistory;
 import dev.parvi.http.streams.EntityQuery;
 import dev.parvi.http.streams.EventStreams;
@@ -52,26 +53,25 @@ final class Lookups {
         this.callers = callers;
     }
 
-    /** Processes a request. Throws a {@link Refusal} if the request is invalid. */
-    void handle(HttpRequest request, LookupRequest lookup, PendingAnswer answer) {
+    /** Responds to a request. Throws a {@link Refusal} if the request is invalid. */
+    CompletableFuture<HttpResponse> read(HttpRequest request, LookupRequest lookup, PendingAnswer answer) {
         Allow.requireRead(request, lookup.kind().description());
         callers.requireAccess(lookup.access(), lookup.id(), null, answer);
         var head = RequestHead.of(request, settings);
-        switch (lookup.kind()) {
+        return switch (lookup.kind()) {
             case EVENTS -> events(request, lookup, head, answer);
             case OUTCOME -> lookUp(head, answer, () -> outcome(request, lookup));
             case ENTITIES -> list(request, lookup, head, answer);
-        }
+        };
     }
 
-    private void lookUp(RequestHead head, PendingAnswer answer, Supplier<CompletableFuture<HttpResponse>> read) {
-        admissionFilter.enterLookup(
-                answer,
-                head.timeout(),
-                () -> read.get()
+    private CompletableFuture<HttpResponse> lookUp(
+            RequestHead head, PendingAnswer answer, Supplier<CompletableFuture<HttpResponse>> read) {
+        return admissionFilter
+                .enter(Admission.Work.UNTIMED, answer, head.timeout())
+                .thenCompose(permit -> read.get()
                         .orTimeout(head.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                        .whenComplete(
-                                (response, failure) -> answer.give(failure == null ? response : failed(failure))));
+                        .exceptionally(this::failed));
     }
 
     /** Ends all streams. Their clients reconnect to other nodes. */
@@ -80,14 +80,15 @@ final class Lookups {
     }
 
     /** Returns events as a page or as an open stream. */
-    private void events(HttpRequest request, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
+    private CompletableFuture<HttpResponse> events(
+            HttpRequest request, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
         var query = parameters(
                 () -> HistoryQuery.of(lookup.type(), lookup.id(), RequestHead.queryOf(request), head.lastEventId()));
         if (query.beginsWithSnapshot()) requireSnapshot(lookup, head);
         var isStream = head.wantsEventStream() && request.method().value().equals("GET");
-        if (!isStream) lookUp(head, answer, () -> streams.page(query).thenApply(Answers::events));
-        else if (query.beginsWithSnapshot()) beginWithSnapshot(request, query, lookup, head, answer);
-        else lookUp(head, answer, () -> begin(request, query, answer));
+        if (!isStream) return lookUp(head, answer, () -> streams.page(query).thenApply(Answers::events));
+        if (query.beginsWithSnapshot()) return beginWithSnapshot(request, query, lookup, head, answer);
+        return lookUp(head, answer, () -> begin(request, query, answer));
     }
 
     private CompletableFuture<HttpResponse> begin(HttpRequest request, HistoryQuery query, PendingAnswer answer) {
@@ -113,15 +114,12 @@ final class Lookups {
      * Starts a stream with a snapshot. The events after the revision of the snapshot are read from the journal, so none is missed, however
      * late that is.
      */
-    private void beginWithSnapshot(
+    private CompletableFuture<HttpResponse> beginWithSnapshot(
             HttpRequest request, HistoryQuery query, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
-        if (!streams.hasCapacity()) {
-            answer.give(Answers.notServing(TOO_MANY_STREAMS, ""));
-            return;
-        }
+        if (!streams.hasCapacity()) return CompletableFuture.completedFuture(Answers.notServing(TOO_MANY_STREAMS, ""));
         var whole = Objects.requireNonNull(lookup.routes().whole());
         var target = Target.ofWhole(lookup.id(), whole, lookup.routes().allow());
-        calls.query(target, HistoryQuery.SNAPSHOT, head, answer, reply -> {
+        return calls.query(target, HistoryQuery.SNAPSHOT, head, answer, reply -> {
             if (streams.hasCapacity())
                 return Answers.stream(callers.whileSignedIn(
                         request, answer, streams.follow(query, reply.revision(), answers.json(reply, target.route()))));
@@ -139,14 +137,13 @@ final class Lookups {
                         .orElseGet(() -> Answers.unknownKey(lookup.key())));
     }
 
-    private void list(HttpRequest request, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
+    private CompletableFuture<HttpResponse> list(
+            HttpRequest request, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
         var query = parameters(() -> EntityQuery.of(lookup.type(), RequestHead.queryOf(request)));
-        if (query.with().isEmpty()) {
-            lookUp(head, answer, () -> list(lookup, query).thenApply(Answers::list));
-            return;
-        }
+        if (query.with().isEmpty())
+            return lookUp(head, answer, () -> list(lookup, query).thenApply(Answers::list));
         var replies = listReplies.of(lookup.routes().query(query.with(), EntityQuery.WITH), head, answer);
-        lookUp(head, answer, () -> list(lookup, query).thenCompose(replies::addTo));
+        return lookUp(head, answer, () -> list(lookup, query).thenCompose(replies::addTo));
     }
 
     private CompletableFuture<EntityHistory.Listed> list(LookupRequest lookup, EntityQuery query) {
@@ -223,11 +220,6 @@ final class Lookups {
         @Override
         public AccessRule access() {
             return id.isEmpty() ? routes.listAccess() : routes.historyAccess();
-        }
-
-        @Override
-        public void answer(HttpRequest request, EntityCalls calls, Lookups lookups, PendingAnswer answer) {
-            lookups.handle(request, this, answer);
         }
 
         EntityType<?, ?> type() {

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 
-/** The pending response to one request. Only the first response is sent. */
+/** Holds what the steps of one request have found and acquired, until its response is sent. */
 final class PendingAnswer {
     private final Promise<HttpResponse> promise = Promise.apply();
     private final HttpRequest request;
     private final Client client;
-    private final Finish finish;
+    private final ResponseFilter filter;
     private final long startedNanos = System.nanoTime();
     private @Nullable RequestMetrics metrics;
     private RequestSpan span = RequestSpan.none();
@@ -28,10 +28,10 @@ final class PendingAnswer {
     private @Nullable Permit permit;
     private BodyReader.@Nullable Body body;
 
-    PendingAnswer(HttpRequest request, Client client, Finish finish) {
+    PendingAnswer(HttpRequest request, Client client, ResponseFilter filter) {
         this.request = request;
         this.client = client;
-        this.finish = finish;
+        this.filter = filter;
     }
 
     Future<HttpResponse> future() {
@@ -52,7 +52,7 @@ final class PendingAnswer {
     }
 
     /** Closes the connection after the response. */
-    void endsConnection() {
+    void closeAfterwards() {
         isLast = true;
     }
 
@@ -62,7 +62,7 @@ final class PendingAnswer {
     }
 
     /** Sets the metrics of the requested method, which record the response. */
-    void countsFor(RequestMetrics asked) {
+    void setMetrics(RequestMetrics asked) {
         metrics = asked;
     }
 
@@ -77,48 +77,36 @@ final class PendingAnswer {
     }
 
     /** Sets the permit that is released with the response. */
-    void holds(Permit acquired) {
+    void setPermit(Permit acquired) {
         permit = acquired;
     }
 
     /** Sets the body that is released with the response. */
-    void holdsBody(BodyReader.Body held) {
+    void setBody(BodyReader.Body held) {
         body = held;
     }
 
-    void give(HttpResponse answer) {
+    /** Returns whether the body is read, or being read. */
+    boolean hasBody() {
+        return body != null;
+    }
+
+    /** Releases what the request holds, sends the response, and records it. */
+    void give(HttpResponse response) {
         if (permit != null) permit.end();
         if (body != null) body.forget();
-        var isFirst = promise.trySuccess(finish.finished(request, isLast ? Answers.closing(answer) : answer));
-        if (!isFirst) return;
+        promise.success(filtered(response));
         if (metrics != null) metrics.onAnswered(outcome, System.nanoTime() - startedNanos);
         span.end(outcome);
         audit.accept(outcome);
     }
 
-    void refuse(Refusal refusal) {
-        setCountedAs(refusal.problem().kind().code());
-        give(Answers.problem(refusal.problem()));
-    }
-
-    /** Runs the task. An exception of the task becomes the response. */
-    void attempt(Runnable begin) {
+    private HttpResponse filtered(HttpResponse response) {
         try {
-            begin.run();
-        } catch (Refusal refusal) {
-            refuse(refusal);
+            return filter.apply(request, isLast ? Answers.closing(response) : response);
         } catch (RuntimeException | Error failure) {
-            fail(failure);
+            outcome = ProblemKind.INTERNAL.code();
+            return Answers.closing(Answers.internal(failure));
         }
-    }
-
-    void fail(Throwable failure) {
-        setCountedAs(ProblemKind.INTERNAL.code());
-        give(Answers.internal(failure));
-    }
-
-    /** Completes a response just before it is sent, depending on the request and the state of the server. */
-    interface Finish {
-        HttpResponse finished(HttpRequest request, HttpResponse answer);
     }
 }

@@ -95,7 +95,7 @@ final class RequestMessages {
     }
 
     /**
-     * Copies the path variables into the message. The body may repeat their values. A different value in the body is rejected, because the
+     * Copies the path variables into the message. The body may repeat their values. A different value in the body is refused, because the
      * client would otherwise believe that it was applied.
      */
     private void readPath(Target target, Message.Builder message) {

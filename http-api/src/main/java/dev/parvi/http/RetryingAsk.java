@@ -7,7 +7,11 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.outcomes.RetryPolicy;
-import java.util.function.Consumer;
+import dev.parvi.tasks.Deadlines;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  * <p>At the deadline, the outcome of the command is unknown if that of any attempt is unknown. Queries are an exception, because they store
  * nothing.
  */
-final class RetryingAsk {
+final class RetryingAsk implements Deadlines.Timed {
+    private final CompletableFuture<CommandOutcome> answer = new CompletableFuture<>();
     private final EntityClient client;
     private final EntityCommand command;
-    private final InFlight inFlight;
+    private final Deadlines deadlines;
     private final HttpSettings.Waiting waiting;
     private final long deadlineNanos;
-    private final Runnable onPause;
-    private final Consumer<CommandOutcome> onSettled;
+    private final BiConsumer<Duration, Runnable> afterPause;
 
     private int attempt = -1;
     private boolean underWay;
@@ -37,43 +41,46 @@ final class RetryingAsk {
     RetryingAsk(
             EntityClient client,
             EntityCommand command,
-            InFlight inFlight,
+            Deadlines deadlines,
             HttpSettings.Waiting waiting,
             long deadlineNanos,
-            Runnable onPause,
-            Consumer<CommandOutcome> onSettled) {
+            BiConsumer<Duration, Runnable> afterPause) {
         this.client = client;
         this.command = command;
-        this.inFlight = inFlight;
+        this.deadlines = deadlines;
         this.waiting = waiting;
         this.deadlineNanos = deadlineNanos;
-        this.onPause = onPause;
-        this.onSettled = onSettled;
+        this.afterPause = afterPause;
     }
 
-    void start() {
-        inFlight.add(this);
+    CompletableFuture<CommandOutcome> start() {
+        deadlines.add(this);
         nextAttempt();
+        return answer;
     }
 
-    /**
-     * Ends an attempt that has timed out. Ends the whole request if its deadline has passed or {@code isOver} is true. Called every few
-     * milliseconds.
-     */
-    void sweep(long nowNanos, boolean isOver) {
-        CommandOutcome last = null;
-        var current = -1;
-        synchronized (this) {
-            if (settled) return;
-            if (isOver || nowNanos - deadlineNanos >= 0) last = exhausted();
-            else if (underWay && nowNanos - attemptDeadlineNanos >= 0) current = attempt;
+    /** Ends the request if its deadline has passed, and otherwise an attempt that has timed out. */
+    @Override
+    public void endIfLate(long nowNanos) {
+        if (nowNanos - deadlineNanos >= 0) {
+            settleExhausted();
+            return;
         }
-        if (last != null) settle(last);
-        else if (current >= 0)
-            tryAgainAfter(
-                    current,
-                    new OutcomeUnknown(
-                            "no answer within " + waiting.attemptTimeout().toMillis() + " ms"));
+        int current;
+        synchronized (this) {
+            if (!underWay || nowNanos - attemptDeadlineNanos < 0) return;
+            current = attempt;
+        }
+        tryAgainAfter(
+                current, true, "no answer within " + waiting.attemptTimeout().toMillis() + " ms");
+    }
+
+    @Override
+    public void end(String why) {
+        synchronized (this) {
+            reason = why;
+        }
+        settleExhausted();
     }
 
     /**
@@ -81,28 +88,23 @@ final class RetryingAsk {
      * attempt.
      */
     private void nextAttempt() {
-        CommandOutcome last = null;
+        var now = System.nanoTime();
         int current;
         boolean mayBeStored;
         synchronized (this) {
             if (settled) return;
-            var now = inFlight.nanoTime();
-            if (attempt >= 0 && now - deadlineNanos >= 0) last = exhausted();
-            else {
-                attempt++;
-                underWay = true;
-                attemptDeadlineNanos = now + waiting.attemptTimeout().toNanos();
-            }
-            current = attempt;
+            current = attempt >= 0 && now - deadlineNanos >= 0 ? -1 : ++attempt;
+            underWay = current >= 0;
+            attemptDeadlineNanos = now + waiting.attemptTimeout().toNanos();
             mayBeStored = unknown;
         }
-        if (last != null) {
-            settle(last);
-            return;
-        }
+        if (current < 0) settleExhausted();
+        else send(current, mayBeStored ? command.again() : command);
+    }
+
+    private void send(int current, EntityCommand sent) {
         try {
-            var answer = client.ask(mayBeStored ? command.again() : command);
-            answer.whenComplete((outcome, failure) -> onAnswer(current, outcome, failure));
+            client.ask(sent).whenComplete((outcome, failure) -> onAnswer(current, outcome, failure));
         } catch (RuntimeException failure) {
             onAnswer(current, null, failure);
         }
@@ -112,39 +114,28 @@ final class RetryingAsk {
      * Handles the result of an attempt. An {@link EntityClient} must never fail. If it does, it is unknown whether the command was stored.
      */
     private void onAnswer(int current, @Nullable CommandOutcome outcome, @Nullable Throwable failure) {
-        if (outcome == null) tryAgainAfter(current, new OutcomeUnknown("the client failed: " + failure));
+        if (outcome == null) tryAgainAfter(current, true, "the client failed: " + failure);
         else
             outcome.fold(
                     this::settle,
                     this::settleRejected,
-                    notServing -> tryAgainAfter(current, notServing),
-                    lost -> tryAgainAfter(current, lost));
-    }
-
-    private boolean tryAgainAfter(int current, NotServing answer) {
-        return tryAgainAfter(current, false, answer.reason());
-    }
-
-    private boolean tryAgainAfter(int current, OutcomeUnknown answer) {
-        return tryAgainAfter(current, true, answer.reason());
+                    notServing -> tryAgainAfter(current, false, notServing.reason()),
+                    lost -> tryAgainAfter(current, true, lost.reason()));
     }
 
     private boolean tryAgainAfter(int current, boolean answerIsUnknown, String why) {
-        CommandOutcome last = null;
-        var pause = waiting.backoff(current, inFlight.jitter());
+        var pause = waiting.backoff(current, ThreadLocalRandom.current().nextDouble());
+        var isTooLate = System.nanoTime() + pause.toNanos() - deadlineNanos >= 0;
         synchronized (this) {
             unknown |= answerIsUnknown;
             if (settled || current != attempt || !underWay) return false;
             underWay = false;
             reason = why;
-            var isTooLate = inFlight.nanoTime() + pause.toNanos() - deadlineNanos >= 0;
             // An earlier attempt may still be answered before the deadline, when the sweep ends the request.
             if (isTooLate && unknown) return true;
-            if (isTooLate) last = exhausted();
         }
-        if (last != null) return settle(last);
-        onPause.run();
-        inFlight.after(pause, this::nextAttempt);
+        if (isTooLate) settleExhausted();
+        else afterPause.accept(pause, this::nextAttempt);
         return true;
     }
 
@@ -165,21 +156,26 @@ final class RetryingAsk {
                         : rejection);
     }
 
-    private CommandOutcome exhausted() {
-        var attempts = (attempt + 1) + (attempt == 0 ? " attempt" : " attempts");
-        var detail = reason + " (" + attempts + ")";
-        return (unknown || underWay) && !command.method().isQuery()
-                ? new OutcomeUnknown(detail)
-                : new NotServing(detail);
+    /** Judges and settles under one lock, so that no attempt can start in between. */
+    private void settleExhausted() {
+        CommandOutcome outcome;
+        synchronized (this) {
+            if (settled) return;
+            settled = true;
+            var detail = reason + " (" + (attempt + 1) + (attempt == 0 ? " attempt)" : " attempts)");
+            outcome = (unknown || underWay) && !command.method().isQuery()
+                    ? new OutcomeUnknown(detail)
+                    : new NotServing(detail);
+        }
+        settle(outcome);
     }
 
+    /** Only the first outcome counts. */
     private boolean settle(CommandOutcome outcome) {
         synchronized (this) {
-            if (settled) return false;
             settled = true;
         }
-        inFlight.remove(this);
-        onSettled.accept(outcome);
-        return true;
+        deadlines.remove(this);
+        return answer.complete(outcome);
     }
 }

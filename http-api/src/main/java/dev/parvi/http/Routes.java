@@ -211,8 +211,6 @@ final class Routes {
 
         /** Returns the rule that decides who may send the request. */
         AccessRule access();
-
-        void answer(HttpRequest request, EntityCalls calls, Lookups lookups, PendingAnswer answer);
     }
 
     private interface Resolver {

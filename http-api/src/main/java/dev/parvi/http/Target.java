@@ -52,11 +52,6 @@ record Target(
         return route.access();
     }
 
-    @Override
-    public void answer(HttpRequest request, EntityCalls calls, Lookups lookups, PendingAnswer answer) {
-        calls.call(request, this, answer);
-    }
-
     /** Returns whether the reply is a message, which has a binary form. */
     boolean isBinaryReply() {
         var field = chosen == null ? null : chosen.binding().responseField();

@@ -15,7 +15,7 @@
  * <p>{@link dev.parvi.http.Lookups} reads histories, outcomes and lists from the store, without an entity. A path that does not start with
  * the name of an entity type may belong to one of the {@link dev.parvi.http.openapi.Pages} that describe this API.
  *
- * <p>Every response, including problems, passes {@link dev.parvi.http.Gzip} and {@link dev.parvi.http.Cors}.
+ * <p>Every response, including problems, passes the {@link dev.parvi.http.ResponseFilter}.
  *
  * <p>This package does not depend on the cluster.
  */

@@ -6,6 +6,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.metrics.NodeMetrics;
+import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorRef;
@@ -49,13 +50,13 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
 
     private static final Duration REGIONS_MUST_KNOW = Duration.ofMillis(500);
 
-    private final Attempts attempts;
+    private final Deadlines attempts;
 
-    private DeadLetterResponder(Attempts attempts) {
+    private DeadLetterResponder(Deadlines attempts) {
         this.attempts = attempts;
     }
 
-    static Props props(Attempts attempts) {
+    static Props props(Deadlines attempts) {
         return Props.create(DeadLetterResponder.class, () -> new DeadLetterResponder(attempts));
     }
 

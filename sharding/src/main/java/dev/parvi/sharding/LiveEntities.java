@@ -55,7 +55,7 @@ final class LiveEntities {
         recent.add(times);
     }
 
-    /** Records that a write of the entity failed or was rejected. */
+    /** Records that a write of the entity failed or was refused. */
     void onFailure(String name, String what) {
         var failure = Failure.newBuilder()
                 .setTime(Timestamps.fromMillis(System.currentTimeMillis()))

@@ -3,6 +3,7 @@ package dev.parvi.sharding;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.tasks.Deadlines;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -19,10 +20,10 @@ final class LocalQueries {
     private static final Logger log = LoggerFactory.getLogger(LocalQueries.class);
 
     private final NodeEntities node;
-    private final Attempts attempts;
+    private final Deadlines attempts;
     private final Executor threads;
 
-    LocalQueries(NodeEntities node, Attempts attempts, Executor threads) {
+    LocalQueries(NodeEntities node, Deadlines attempts, Executor threads) {
         this.node = node;
         this.attempts = attempts;
         this.threads = threads;
@@ -39,13 +40,13 @@ final class LocalQueries {
                 new PendingCommand(ActorRef.noSender(), new TimedCommand(query, nowNanos), entity.name(), nowNanos);
         var version = entity.beginQuery(pending.times());
         if (version == null) return null;
-        var answer = attempts.begin(query, endNanos);
+        var attempt = Attempt.begin(attempts, query, endNanos);
         threads.execute(() -> {
             var outcome = answer(pending, version, entity);
-            if (node.ownsEntities()) attempts.end(answer, outcome);
-            else node.ifOwner(query, outcome, confirmed -> threads.execute(() -> attempts.end(answer, confirmed)));
+            if (node.ownsEntities()) attempt.complete(outcome);
+            else node.ifOwner(query, outcome, confirmed -> threads.execute(() -> attempt.complete(confirmed)));
         });
-        return answer;
+        return attempt.answer();
     }
 
     private CommandOutcome answer(PendingCommand pending, Version<?, ?> version, LiveEntity entity) {

@@ -101,8 +101,7 @@ final class NodeEntities {
      */
     @Nullable
     LiveEntity direct(EntityCommand command, long nowNanos) {
-        var name = EntityActor.persistenceId(command.type().name(), command.id());
-        return live.direct(name, ageClock(nowNanos), throughShardEveryNanos);
+        return live.direct(command.entity(), ageClock(nowNanos), throughShardEveryNanos);
     }
 
     /** Returns a time that also advances with each recovery, because both bring an unused entity closer to its removal from memory. */

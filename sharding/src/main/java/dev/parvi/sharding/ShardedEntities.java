@@ -21,6 +21,7 @@ import dev.parvi.sharding.explain.Explainer;
 import dev.parvi.sharding.explain.Now;
 import dev.parvi.sharding.explain.RecentCommands;
 import dev.parvi.tasks.BackgroundTask;
+import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +40,6 @@ import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.ExecutionContext;
-import scala.util.Try;
 
 /**
  * Sends commands and queries from this node to the entities of the cluster. Each call is one attempt. It ends after {@code attempt-timeout}
@@ -51,16 +51,18 @@ public final class ShardedEntities implements EntityClient {
     private static final Duration COUNT_MAX = Duration.ofSeconds(5);
 
     private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
-    private static final Duration SWEEP_EVERY = Duration.ofMillis(50);
+
+    /** Pekko keeps the reply address of an attempt this much longer than the attempt lasts. */
+    private static final long REPLY_ADDRESS_MILLIS = 100;
 
     private final ActorSystem system;
     private final ShardingSettings settings;
     private final NodeEntities node;
     private final Map<String, ActorRef> regions;
-    private final Attempts attempts;
+    private final Deadlines attempts;
     private final LocalQueries queries;
 
-    private ShardedEntities(ActorSystem system, NodeEntities node, Map<String, ActorRef> regions, Attempts attempts) {
+    private ShardedEntities(ActorSystem system, NodeEntities node, Map<String, ActorRef> regions, Deadlines attempts) {
         this.system = system;
         this.settings = node.settings();
         this.node = node;
@@ -87,7 +89,7 @@ public final class ShardedEntities implements EntityClient {
         var regions = entities.stream()
                 .collect(Collectors.toUnmodifiableMap(
                         entity -> entity.type().name(), entity -> startRegion(system, entity, node)));
-        var attempts = new Attempts();
+        var attempts = new Deadlines();
         system.scheduler()
                 .scheduleWithFixedDelay(
                         REPORT_EVERY,
@@ -97,8 +99,8 @@ public final class ShardedEntities implements EntityClient {
                         system.dispatcher());
         system.scheduler()
                 .scheduleWithFixedDelay(
-                        SWEEP_EVERY,
-                        SWEEP_EVERY,
+                        Deadlines.SWEEP_EVERY,
+                        Deadlines.SWEEP_EVERY,
                         BackgroundTask.guarded("command-deadlines", () -> attempts.endLate(System.nanoTime())),
                         system.dispatcher());
         system.actorOf(DeadLetterResponder.props(attempts));
@@ -164,41 +166,44 @@ public final class ShardedEntities implements EntityClient {
         if (left.isNegative() || left.isZero()) return notServing("the deadline passed before the command was sent");
         var timeout = left.compareTo(settings.attemptTimeout()) < 0 ? left : settings.attemptTimeout();
         var now = System.nanoTime();
-        var endNanos = now + timeout.toNanos();
-        var answer = attempts.begin(command, endNanos);
-        if (entity == null) {
-            send(command, region, endNanos, answer);
-            return answer;
-        }
-        // Not on the thread of the entity that replies: the callbacks of the caller may take long.
-        Consumer<CommandOutcome> caller = outcome -> system.dispatcher().execute(() -> {
-            if (outcome != DeadLetterResponder.MOVES) attempts.end(answer, outcome);
-            else if (!answer.isDone()) send(command, region, endNanos, answer);
-        });
-        entity.actor().tell(new TimedCommand(command, now, caller), ActorRef.noSender());
-        return answer;
+        var attempt = Attempt.begin(attempts, command, now + timeout.toNanos());
+        if (entity == null) send(attempt, region);
+        else entity.actor().tell(new TimedCommand(command, now, callerOf(attempt, region)), ActorRef.noSender());
+        return attempt.answer();
     }
 
-    private void send(EntityCommand command, ActorRef region, long endNanos, CompletableFuture<CommandOutcome> answer) {
-        var timeoutMillis = Math.max(0, endNanos - System.nanoTime()) / 1_000_000 + 1;
-        Patterns.ask(region, command, timeoutMillis)
+    /** Returns the receiver of a direct call. It leaves the thread of the entity, because the callbacks of the caller may take long. */
+    private Consumer<CommandOutcome> callerOf(Attempt attempt, ActorRef region) {
+        return outcome -> system.dispatcher().execute(() -> {
+            if (outcome != DeadLetterResponder.MOVES) attempt.complete(outcome);
+            else if (!attempt.answer().isDone()) send(attempt, region);
+        });
+    }
+
+    private void send(Attempt attempt, ActorRef region) {
+        var leftMillis = Math.max(0, attempt.endNanos() - System.nanoTime()) / 1_000_000;
+        Patterns.ask(region, attempt.command(), leftMillis + REPLY_ADDRESS_MILLIS)
                 .onComplete(
                         result -> {
-                            var outcome = outcome(command, result);
-                            if (outcome == DeadLetterResponder.REPLY_TOO_LONG) readOutcome(command, answer);
-                            else attempts.end(answer, outcome);
+                            if (result.isSuccess()) onReply(attempt, (EntityReply) result.get());
+                            else attempt.end(attempt.command().entity() + " did not answer in time");
                             return Done.done();
                         },
                         system.dispatcher());
     }
 
+    private void onReply(Attempt attempt, EntityReply reply) {
+        var outcome = outcome(attempt.command(), reply);
+        if (outcome == DeadLetterResponder.REPLY_TOO_LONG) readOutcome(attempt);
+        else attempt.complete(outcome);
+    }
+
     /** Reads the outcome from the store, because the reply is too long to be sent between nodes. */
-    private void readOutcome(EntityCommand command, CompletableFuture<CommandOutcome> answer) {
-        var entity = EntityActor.persistenceId(command.type().name(), command.id());
+    private void readOutcome(Attempt attempt) {
+        var command = attempt.command();
         node.archive()
-                .find(entity, command.idempotencyKey(), command.origin())
-                .whenComplete((found, failure) -> attempts.end(
-                        answer,
+                .find(command.entity(), command.idempotencyKey(), command.origin())
+                .whenComplete((found, failure) -> attempt.complete(
                         failure == null && found.isPresent()
                                 ? CommandPipeline.recorded(command, found.get())
                                 : DeadLetterResponder.REPLY_TOO_LONG));
@@ -280,9 +285,7 @@ public final class ShardedEntities implements EntityClient {
         return CompletableFuture.completedFuture(new NotServing(reason));
     }
 
-    private static CommandOutcome outcome(EntityCommand command, Try<Object> result) {
-        if (result.isFailure()) return Attempts.late(command);
-        var reply = (EntityReply) result.get();
+    private static CommandOutcome outcome(EntityCommand command, EntityReply reply) {
         if (reply.id().equals(command.id())
                 && reply.type().equals(command.type().name())) return reply.outcomeOf(command);
         return new OutcomeUnknown("asked " + command.type() + "/" + command.id() + ", but " + reply.type() + "/"

@@ -10,6 +10,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
+import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.AbstractActor;
@@ -38,13 +39,13 @@ class DeadLetterResponderTest {
                     .withFallback(ConfigFactory.defaultReference())
                     .resolve());
 
-    private final Attempts attempts = new Attempts();
+    private final Deadlines attempts = new Deadlines();
     private final TestKit asker = new TestKit(SYSTEM);
 
     @BeforeAll
     static void start() {
         var listens = new TestKit(SYSTEM);
-        SYSTEM.actorOf(DeadLetterResponder.props(new Attempts()));
+        SYSTEM.actorOf(DeadLetterResponder.props(new Deadlines()));
         // The actor has subscribed once it has answered the first message.
         listens.awaitAssert(SOON, () -> {
             SYSTEM.deadLetters().tell(command("warm", "Add", 1, "k"), listens.getRef());
@@ -138,15 +139,15 @@ class DeadLetterResponderTest {
 
     @Test
     void an_attempt_of_a_command_ends_as_unknown_and_a_query_as_not_served() {
-        var add = attempts.begin(command("a", "Add", 1, "k"), System.nanoTime());
-        var read = attempts.begin(command("a", "Read", 0, ""), System.nanoTime());
-        var answered = attempts.begin(command("b", "Add", 1, "k"), System.nanoTime());
-        attempts.end(answered, new NotServing("told before"));
+        var add = Attempt.begin(attempts, command("a", "Add", 1, "k"), System.nanoTime());
+        var read = Attempt.begin(attempts, command("a", "Read", 0, ""), System.nanoTime());
+        var answered = Attempt.begin(attempts, command("b", "Add", 1, "k"), System.nanoTime());
+        answered.complete(new NotServing("told before"));
         attempts.endAll("node x is gone");
 
-        assertThat(add.join()).isInstanceOf(OutcomeUnknown.class);
-        assertThat(read.join()).isInstanceOf(NotServing.class);
-        assertThat(((NotServing) answered.join()).reason()).isEqualTo("told before");
+        assertThat(add.answer().join()).isInstanceOf(OutcomeUnknown.class);
+        assertThat(read.answer().join()).isInstanceOf(NotServing.class);
+        assertThat(((NotServing) answered.answer().join()).reason()).isEqualTo("told before");
     }
 
     private void requireNotServing() {

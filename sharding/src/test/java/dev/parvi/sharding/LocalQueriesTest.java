@@ -11,6 +11,7 @@ import dev.parvi.entity.Ledger;
 import dev.parvi.entity.LedgerState;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Total;
+import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -32,7 +33,7 @@ class LocalQueriesTest {
             ShardingSettings.from(ConfigFactory.load()),
             (entity, key) -> CompletableFuture.completedFuture(Optional.empty()));
     private final LiveEntity entity = node.onStarted("ledger", "ledger/a", ActorRef.noSender());
-    private final Attempts attempts = new Attempts();
+    private final Deadlines attempts = new Deadlines();
     private final Queue<Runnable> entityThreads = new ArrayDeque<>();
     private final LocalQueries queries = new LocalQueries(node, attempts, entityThreads::add);
 
