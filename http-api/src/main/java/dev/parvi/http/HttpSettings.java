@@ -2,8 +2,8 @@ package dev.parvi.http;
 
 import com.typesafe.config.Config;
 import dev.parvi.http.admission.AdmissionSettings;
-import dev.parvi.http.admission.ConnectionSettings;
 import dev.parvi.http.openapi.HttpContract;
+import dev.parvi.http.server.ConnectionSettings;
 import dev.parvi.http.signin.SecuritySettings;
 import dev.parvi.http.streams.StreamSettings;
 import dev.parvi.http.tls.TlsSettings;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.http.admission.AdmissionSettings;
-import dev.parvi.http.admission.ConnectionSettings;
 import dev.parvi.http.admission.Proxies;
+import dev.parvi.http.server.ConnectionSettings;
 import dev.parvi.http.signin.SecuritySettings;
 import dev.parvi.http.streams.StreamSettings;
 import dev.parvi.http.tls.TlsSettings;

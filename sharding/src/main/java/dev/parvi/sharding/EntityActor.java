@@ -18,6 +18,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.metrics.EntityMetrics.End;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.SnapshotRecord;
+import dev.parvi.sharding.threads.NodeThreads;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -67,16 +67,6 @@ public record ShardingSettings(
                 new CommandPipeline.Limits(limits.outcomesMax(), limits.outcomeAgeMax(), bytes));
     }
 
-    /**
-     * Returns the maximum number of entity threads, including those that long calls occupy. This setting is read separately, because the
-     * dispatcher of the entities is created before anything else.
-     */
-    static int threadsMax(Config root) {
-        var threads = root.getInt(PATH + ".threads-max");
-        requirePositive("threads-max", threads);
-        return threads;
-    }
-
     /** Returns whether nodes with these configurations can run in the same cluster, because they have the same number of shards. */
     public static boolean haveSameShards(Config one, Config other) {
         return one.getInt(SHARDS) == other.getInt(SHARDS);

@@ -9,13 +9,6 @@
  * the outdated owner. The actor of that owner replies to all waiting callers that nothing was stored, and stops. Each other answer waits for
  * {@link dev.parvi.entity.ownership.Ownership}, because the store is not asked for a query or a rejection.
  *
- * <p><b>Threads.</b> The code of entity authors may take any time. HTTP, shards, timers and the encoding of responses never wait for it.
- * Entities therefore run on {@link dev.parvi.sharding.EntityThreads}, a pool that replaces blocked threads. However, waking one of its
- * threads takes longer than most commands. An entity's task therefore runs on the thread that submits it, one of
- * {@link dev.parvi.sharding.NodeThreads}, as soon as the current task has ended. Four rules protect all other tasks: at least one of these
- * threads runs no author code; a thread that author code blocks is replaced; tasks that would wait behind author code move to another
- * thread before it starts; and slow code gets at most a tenth of the time of these threads.
- *
  * <p><b>Direct calls.</b> A command passes three queues: those of the region, the shard and the entity. An entity that is in memory on the
  * same node is called directly instead. An occasional message still goes through the shard, because a shard stops entities that
  * seem idle. If the entity has just stopped, the message is returned and sent through the shard. Commands of callers that do not wait for a

@@ -6,22 +6,22 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts refused and closed connections and requests since the start, by reason. */
-final class Counters {
+public final class Counters {
     private final Map<Reason, LongAdder> counts = new EnumMap<>(Reason.class);
 
-    Counters() {
+    public Counters() {
         for (var reason : Reason.values()) counts.put(reason, new LongAdder());
     }
 
-    void count(Reason reason) {
+    public void count(Reason reason) {
         adder(reason).increment();
     }
 
-    long of(Reason reason) {
+    public long of(Reason reason) {
         return adder(reason).sum();
     }
 
-    Map<String, Long> toMap() {
+    public Map<String, Long> toMap() {
         var map = new TreeMap<String, Long>();
         counts.forEach((reason, count) -> map.put(reason.word(), count.sum()));
         return map;

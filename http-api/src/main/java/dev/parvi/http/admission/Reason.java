@@ -3,7 +3,7 @@ package dev.parvi.http.admission;
 import java.util.Locale;
 
 /** The reasons for refusing or closing a connection or a request. */
-enum Reason {
+public enum Reason {
     /** The head of a request did not arrive in time. */
     SLOW_HEAD,
     /** A response was not read in time. */
@@ -29,12 +29,12 @@ enum Reason {
     STOPPING;
 
     /** Returns the name for metrics and the status page. */
-    String word() {
+    public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Whether the connection is closed regularly rather than with an error. */
-    boolean isOrderly() {
+    public boolean isOrderly() {
         return this == SLOW_HEAD || this == IDLE || this == SHED;
     }
 }

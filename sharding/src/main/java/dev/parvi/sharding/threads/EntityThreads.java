@@ -1,4 +1,4 @@
-package dev.parvi.sharding;
+package dev.parvi.sharding.threads;
 
 import com.typesafe.config.Config;
 import java.util.concurrent.ThreadFactory;
@@ -38,7 +38,7 @@ final class EntityThreads extends WatchedThreads {
 
         Configurator(Config config, DispatcherPrerequisites prerequisites) {
             super(config, prerequisites);
-            this.most = ShardingSettings.threadsMax(prerequisites.settings().config());
+            this.most = ThreadSettings.threadsMax(prerequisites.settings().config());
             this.scheduler = prerequisites.scheduler();
         }
 

@@ -1,4 +1,4 @@
-package dev.parvi.http.admission;
+package dev.parvi.http.server;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,4 +1,4 @@
 @NullMarked
-package dev.parvi.http.sockets;
+package dev.parvi.http.server;
 
 import org.jspecify.annotations.NullMarked;

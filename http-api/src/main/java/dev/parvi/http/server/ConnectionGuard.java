@@ -1,5 +1,6 @@
-package dev.parvi.http.admission;
+package dev.parvi.http.server;
 
+import dev.parvi.http.admission.Reason;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.BidiShape;

@@ -1,4 +1,4 @@
-package dev.parvi.http.admission;
+package dev.parvi.http.server;
 
 import com.typesafe.config.Config;
 import java.time.Duration;

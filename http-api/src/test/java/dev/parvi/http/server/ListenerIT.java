@@ -1,10 +1,11 @@
-package dev.parvi.http.admission;
+package dev.parvi.http.server;
 
-import static dev.parvi.http.admission.TestListener.get;
-import static dev.parvi.http.admission.TestListener.isEnded;
-import static dev.parvi.http.admission.TestListener.send;
+import static dev.parvi.http.server.TestListener.get;
+import static dev.parvi.http.server.TestListener.isEnded;
+import static dev.parvi.http.server.TestListener.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.http.admission.Reason;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package dev.parvi.http.sockets;
+package dev.parvi.http.server;
 
 import dev.parvi.tasks.Daemons;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Listens on a port. Its thread accepts connections and reads from them until the actor system ends. */
-public final class SocketServer {
+final class SocketServer {
     private static final Logger log = LoggerFactory.getLogger(SocketServer.class);
 
     private static final int READ_BYTES = 64 << 10;

@@ -1,6 +1,8 @@
-package dev.parvi.http.admission;
+package dev.parvi.http.server;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.http.admission.Client;
+import dev.parvi.http.admission.Reason;
 import dev.parvi.http.tls.TlsSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;

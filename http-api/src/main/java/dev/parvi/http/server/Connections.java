@@ -1,7 +1,10 @@
-package dev.parvi.http.admission;
+package dev.parvi.http.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.parvi.http.admission.Connection.TimeLimits;
+import dev.parvi.http.admission.Counters;
+import dev.parvi.http.admission.Reason;
+import dev.parvi.http.admission.Source;
+import dev.parvi.http.server.Connection.TimeLimits;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.time.Duration;

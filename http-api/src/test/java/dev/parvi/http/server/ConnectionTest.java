@@ -1,8 +1,9 @@
-package dev.parvi.http.admission;
+package dev.parvi.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.http.admission.Connection.TimeLimits;
+import dev.parvi.http.admission.Reason;
+import dev.parvi.http.server.Connection.TimeLimits;
 import java.net.InetAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
-package dev.parvi.http.admission;
+package dev.parvi.http.server;
 
-import dev.parvi.http.sockets.SocketFlow;
-import dev.parvi.http.sockets.SocketServer;
+import dev.parvi.http.admission.Client;
+import dev.parvi.http.admission.Counters;
 import dev.parvi.http.tls.TlsFolder;
 import dev.parvi.http.tls.TlsSettings;
 import dev.parvi.tasks.BackgroundTask;

@@ -1,4 +1,4 @@
-package dev.parvi.sharding;
+package dev.parvi.sharding.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

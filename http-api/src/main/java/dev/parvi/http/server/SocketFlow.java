@@ -1,4 +1,4 @@
-package dev.parvi.http.sockets;
+package dev.parvi.http.server;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The stage reads one element ahead, so that it notices the end of a connection while the stream is busy.
  */
-public final class SocketFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
+final class SocketFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
     private static final int WRITE_BYTES = 128 << 10;
 
     private enum Reading {

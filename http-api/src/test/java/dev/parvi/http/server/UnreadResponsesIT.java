@@ -1,11 +1,12 @@
-package dev.parvi.http.admission;
+package dev.parvi.http.server;
 
-import static dev.parvi.http.admission.TestListener.get;
-import static dev.parvi.http.admission.TestListener.send;
+import static dev.parvi.http.server.TestListener.get;
+import static dev.parvi.http.server.TestListener.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
+import dev.parvi.http.admission.Reason;
 import dev.parvi.http.tls.CertificateAuthority;
 import dev.parvi.http.tls.TlsFolder;
 import dev.parvi.http.tls.TlsSettings;

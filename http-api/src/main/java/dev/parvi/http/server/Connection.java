@@ -1,5 +1,8 @@
-package dev.parvi.http.admission;
+package dev.parvi.http.server;
 
+import dev.parvi.http.admission.Client;
+import dev.parvi.http.admission.Reason;
+import dev.parvi.http.admission.Source;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,4 +1,4 @@
-package dev.parvi.http.sockets;
+package dev.parvi.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

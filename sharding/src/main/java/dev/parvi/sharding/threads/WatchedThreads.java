@@ -1,4 +1,4 @@
-package dev.parvi.sharding;
+package dev.parvi.sharding.threads;
 
 import dev.parvi.tasks.BackgroundTask;
 import java.time.Duration;

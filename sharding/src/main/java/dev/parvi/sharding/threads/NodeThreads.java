@@ -1,4 +1,4 @@
-package dev.parvi.sharding;
+package dev.parvi.sharding.threads;
 
 import com.typesafe.config.Config;
 import java.util.Set;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * thread is therefore always free of author code. A thread that author code blocks for long is replaced. After a long call, entities use
  * only their own threads for {@value #REST} times the duration of that call. No other task waits for author code, see {@link #beforeCode}.
  */
-final class NodeThreads extends WatchedThreads {
+public final class NodeThreads extends WatchedThreads {
     /** The number of tasks that a thread runs in a chain before it takes the next one from the queue. */
     private static final int CHAIN_MAX = 16;
 
@@ -49,7 +49,7 @@ final class NodeThreads extends WatchedThreads {
     }
 
     /** Moves the task that waits for this thread to another one. Must be called before the code of an entity author runs. */
-    static void beforeCode() {
+    public static void beforeCode() {
         var slot = CURRENT.get();
         if (slot != null && slot.next.getPlain() != null) slot.giveAway();
     }

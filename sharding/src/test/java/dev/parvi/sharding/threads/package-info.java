@@ -1,0 +1,4 @@
+@NullMarked
+package dev.parvi.sharding.threads;
+
+import org.jspecify.annotations.NullMarked;
