@@ -5,6 +5,7 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.parvi.entity.loading.ContextLoader;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.SnapshotRecord;
@@ -172,7 +173,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     /** Returns a snapshot for {@link #restore}. Throws if the entity is deleted, because a snapshot would hide the tombstone. */
     public SnapshotRecord snapshot() {
         if (isDeleted())
-            throw new IllegalStateException("there is no snapshot of the deleted entity " + type + "/" + version.id());
+            throw new IllegalStateException(
+                    "there is no snapshot of the deleted entity " + new EntityName(type.name(), version.id()));
         return SnapshotRecord.newBuilder()
                 .setRevision(revision())
                 .setType(type.stateNames().get(0))

@@ -1,6 +1,7 @@
 package dev.parvi.entity;
 
 import com.google.protobuf.Message;
+import dev.parvi.entity.util.EntityName;
 import java.time.Instant;
 
 /**
@@ -135,7 +136,7 @@ public record EntityCommand(
 
     /** Returns the id with the type, such as {@code account/alice}, under which the entity is stored. */
     public String entity() {
-        return type.name() + "/" + id;
+        return new EntityName(type.name(), id).text();
     }
 
     private EntityCommand copy(

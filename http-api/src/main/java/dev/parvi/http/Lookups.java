@@ -3,6 +3,7 @@ package dev.parvi.http;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.http.admission.Admission;
 import dev.parvi.http.streams.EntityHistory;
@@ -214,7 +215,7 @@ final class Lookups {
 
         @Override
         public String entity() {
-            return id.isEmpty() ? type().name() : type().name() + "/" + id;
+            return id.isEmpty() ? type().name() : new EntityName(type().name(), id).text();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.parvi.http;
 
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.http.validation.AccessRule;
 import dev.parvi.transcoding.Binding;
 import java.util.Map;
@@ -44,7 +45,7 @@ record Target(
 
     @Override
     public String entity() {
-        return route.type().name() + "/" + id;
+        return new EntityName(route.type().name(), id).text();
     }
 
     @Override

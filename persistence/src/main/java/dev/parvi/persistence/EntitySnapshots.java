@@ -3,6 +3,7 @@ package dev.parvi.persistence;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.parvi.entity.Entity;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
@@ -105,7 +106,7 @@ public final class EntitySnapshots {
     }
 
     private static String type(String entity) {
-        return entity.substring(0, Math.max(0, entity.indexOf('/')));
+        return EntityName.parse(entity).type();
     }
 
     private static Loaded read(Snapshot stored) {

@@ -14,6 +14,7 @@ import dev.parvi.entity.delivery.Purger;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.outcomes.Owner;
 import dev.parvi.entity.outcomes.Sequencer;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.metrics.EntityMetrics.End;
 import dev.parvi.protobuf.EventRecord;
@@ -82,7 +83,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         this.node = node;
         this.type = entity.type().name();
         this.id = URLDecoder.decode(getSelf().path().name(), StandardCharsets.UTF_8);
-        this.persistenceId = persistenceId(type, id);
+        this.persistenceId = new EntityName(type, id).text();
         this.pipeline = CommandPipeline.of(entity, id, node.settings().limits());
         this.sequencer = new Sequencer<>(this, pipeline);
         this.indexed = new IndexedEvents(entity.type());
@@ -101,11 +102,6 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     /** Returns whether the type is built into the node, and not written by an entity author. */
     static boolean isOurs(String type) {
         return type.startsWith(OUR_TYPES);
-    }
-
-    /** Returns the persistence id of an entity. */
-    static String persistenceId(String type, String id) {
-        return type + "/" + id;
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.ownership.Ownership;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.NodeName;
@@ -288,8 +289,8 @@ public final class ShardedEntities implements EntityClient {
     private static CommandOutcome outcome(EntityCommand command, EntityReply reply) {
         if (reply.id().equals(command.id())
                 && reply.type().equals(command.type().name())) return reply.outcomeOf(command);
-        return new OutcomeUnknown("asked " + command.type() + "/" + command.id() + ", but " + reply.type() + "/"
-                + reply.id() + " answered");
+        return new OutcomeUnknown(
+                "asked " + command.entity() + ", but " + new EntityName(reply.type(), reply.id()) + " answered");
     }
 
     /** Provides the diagnostic data of this node. */

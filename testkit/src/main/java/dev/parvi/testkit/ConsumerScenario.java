@@ -209,8 +209,7 @@ public final class ConsumerScenario<E extends Message> {
     }
 
     private static String text(EntityCommand command) {
-        return command.type() + "/" + command.id() + " " + command.method().name() + " "
-                + AssertionText.of(command.request());
+        return command.entity() + " " + command.method().name() + " " + AssertionText.of(command.request());
     }
 
     private ConsumerScenario<E> require(String what, Stream<String> expected, Stream<String> actual) {

@@ -12,6 +12,7 @@ import dev.parvi.entity.delivery.DurableStep;
 import dev.parvi.entity.delivery.EntityIds;
 import dev.parvi.entity.delivery.NextAttempt;
 import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.StepResult;
 import java.util.List;
@@ -38,7 +39,7 @@ final class InMemoryDelivery implements DeliveryClient {
             EntityClient client,
             Supplier<Message> state) {
         this.consumer = consumer;
-        this.stored = new Logs.Entry(consumer.type().name() + "/" + id, revision, event);
+        this.stored = new Logs.Entry(new EntityName(consumer.type().name(), id).text(), revision, event);
         this.client = client;
         this.state = state;
     }

@@ -11,6 +11,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.ownership.Ownership;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.simulation.Application;
 import dev.parvi.testkit.simulation.Seeds;
@@ -218,11 +219,11 @@ public final class Simulation {
 
         /** Returns whether the operator has forced or skipped an event of this entity, because its delivery differed from an earlier one. */
         public boolean isResolved(EntityType<?, ?> type, String id) {
-            return result.resolved().contains(type.name() + "/" + id);
+            return result.resolved().contains(new EntityName(type.name(), id).text());
         }
 
         private void forEach(EntityType<?, ?> type, BiConsumer<String, List<EventRecord>> action) {
-            var prefix = entity(type).type().name() + "/";
+            var prefix = EntityName.prefixOf(entity(type).type().name());
             result.events().forEach((entity, history) -> {
                 if (entity.startsWith(prefix)) action.accept(entity.substring(prefix.length()), history);
             });

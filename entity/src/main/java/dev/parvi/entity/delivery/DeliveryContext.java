@@ -17,6 +17,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.lists.FieldConditions;
 import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.Tombstone;
 import java.time.Instant;
@@ -110,7 +111,7 @@ public final class DeliveryContext implements EventContext {
 
     @Override
     public String id() {
-        return stored.log().substring(stored.log().indexOf('/') + 1);
+        return EntityName.parse(stored.log()).id();
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.BoundedMaps;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
@@ -48,8 +49,8 @@ final class PastStates {
     }
 
     private CommandPipeline<?, ?> restore(Logs.Entry event) {
-        var name = event.log().split("/", 2);
-        var pipeline = CommandPipeline.of(Objects.requireNonNull(host.entity(name[0])), name[1], NO_OUTCOMES);
+        var name = EntityName.parse(event.log());
+        var pipeline = CommandPipeline.of(Objects.requireNonNull(host.entity(name.type())), name.id(), NO_OUTCOMES);
         if (event.revision() > 1)
             await(host.snapshot(event.log(), event.revision()))
                     .ifPresent(snapshot -> pipeline.restore(snapshot.toBuilder()

@@ -6,6 +6,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.util.EntityName;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -54,6 +55,7 @@ public final class Purger<E extends Message> extends EventConsumer<E> {
     protected void deleted(EventContext context) {
         var isForced = context instanceof DeliveryContext delivery && delivery.isForced();
         context.await(
-                new Purge(store, type.name(), type.name() + "/" + context.id(), context.revision()).run(isForced));
+                new Purge(store, type.name(), new EntityName(type.name(), context.id()).text(), context.revision())
+                        .run(isForced));
     }
 }

@@ -2,6 +2,7 @@ package dev.parvi.http.streams;
 
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.util.EntityName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -196,7 +197,7 @@ public final class EventStreams {
     }
 
     private static String name(EntityType<?, ?> type, String id) {
-        return type.name() + "/" + id;
+        return new EntityName(type.name(), id).text();
     }
 
     private interface Opening {

@@ -3,6 +3,7 @@ package dev.parvi.persistence.delivery;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.Schedule;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventLog;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
@@ -107,7 +108,10 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     @Override
     public CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max) {
         return store.feed(
-                        new Slices(worker * SLICES_EACH, (worker + 1) * SLICES_EACH - 1), entityType + "/", cursor, max)
+                        new Slices(worker * SLICES_EACH, (worker + 1) * SLICES_EACH - 1),
+                        EntityName.prefixOf(entityType),
+                        cursor,
+                        max)
                 .thenApply(StoreAdapter::page)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure.getCause() instanceof LostCursor lost ? new CursorLost(lost.reason()) : failure));

@@ -1,6 +1,7 @@
 package dev.parvi.persistence.schema;
 
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.StoredEvents;
@@ -80,7 +81,7 @@ final class EventScan {
     private List<Problem> search(
             List<String> prefixes, Function<EventRecord, Collection<String>> misread, int max, Duration timeMax) {
         var examples = new LinkedHashMap<String, String>();
-        for (var prefix : prefixes) search(prefix + type.name() + "/", misread, examples, max, timeMax);
+        for (var prefix : prefixes) search(prefix + EntityName.prefixOf(type.name()), misread, examples, max, timeMax);
         var problems = new ArrayList<Problem>();
         examples.forEach((what, example) -> problems.add(new Problem(type.name(), what, example)));
         return problems;

@@ -1,6 +1,7 @@
 package dev.parvi.persistence.schema;
 
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntityListing.EntityPage;
 import dev.parvi.persistence.EventStore;
@@ -30,7 +31,7 @@ final class StoredTypes {
     boolean hasEntities(String type) {
         var cursor = "";
         for (var n = 0; n < PAGES_MAX; n++) {
-            var page = StoreReads.get(store.entities(type + "/", cursor, PAGE));
+            var page = StoreReads.get(store.entities(EntityName.prefixOf(type), cursor, PAGE));
             if (!page.entities().isEmpty()) return true;
             cursor = page.next();
             if (cursor.isEmpty()) return false;
@@ -66,12 +67,14 @@ final class StoredTypes {
         if (page.entities().isEmpty()) return page.next();
         var last = page.entities().get(page.entities().size() - 1).entity();
         var isOrdered = page.next().equals(last);
-        return isOrdered && known.contains(type(last)) ? EntityPage.behind(type(last) + "/") : page.next();
+        return isOrdered && known.contains(type(last))
+                ? EntityPage.behind(EntityName.prefixOf(type(last)))
+                : page.next();
     }
 
     /** Returns an empty string for the entities of Parvi itself, and for other persistent actors. */
     private static String type(String entity) {
-        return entity.startsWith(".") ? "" : entity.substring(0, Math.max(0, entity.indexOf('/')));
+        return entity.startsWith(".") ? "" : EntityName.parse(entity).type();
     }
 
     /** Returns the name of the message in the first event, if there is one and an entity of Parvi has stored it. */

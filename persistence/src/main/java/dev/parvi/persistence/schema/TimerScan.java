@@ -3,6 +3,7 @@ package dev.parvi.persistence.schema;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.parvi.entity.delivery.CommandEnvelopes;
 import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.UnusableStore;
@@ -51,7 +52,7 @@ final class TimerScan {
 
     /** Returns the cursor of the next page. */
     private String searchPage(DeclaredConsumer consumer, String cursor) {
-        var page = StoreReads.get(store.entities(consumer.getEntityType() + "/", cursor, PAGE));
+        var page = StoreReads.get(store.entities(EntityName.prefixOf(consumer.getEntityType()), cursor, PAGE));
         var reads = page.entities().stream()
                 .map(extent -> store.timers()
                         .of(StoredConsumers.position(consumer.getName(), Slices.of(extent.entity())), extent.entity()))
@@ -63,7 +64,7 @@ final class TimerScan {
     private void check(Timer timer) {
         try {
             var command = CommandEnvelopes.in(timer);
-            var example = command.getMethod() + " for " + command.getEntityType() + "/" + command.getEntityId()
+            var example = command.getMethod() + " for " + new EntityName(command.getEntityType(), command.getEntityId())
                     + ", which " + timer.entity() + " has scheduled for "
                     + Instant.ofEpochMilli(command.getNotBeforeMillis());
             for (var what : misread.apply(command))

@@ -1,6 +1,7 @@
 package dev.parvi.persistence.transfer;
 
 import dev.parvi.entity.delivery.Positions;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.persistence.schema.StoredCatalog;
@@ -105,7 +106,7 @@ public final class Import {
     /** An export does not say which events the consumers have handled, so they must not receive its events before an operator has decided. */
     private void stopConsumers(String entity) {
         if (entity.startsWith(".") || !entity.contains("/")) return;
-        marked.computeIfAbsent(entity.substring(0, entity.indexOf('/')), type -> {
+        marked.computeIfAbsent(EntityName.parse(entity).type(), type -> {
             StoreRetries.get(() -> Positions.beforeImport(new StoreAdapter(target), type));
             return true;
         });

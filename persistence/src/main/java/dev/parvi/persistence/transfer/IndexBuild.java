@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.parvi.entity.CommandPipeline.Unreplayable;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntitySnapshots;
@@ -62,7 +63,7 @@ public final class IndexBuild {
         try (var workers = new WorkerPool("parvi-index-build")) {
             do {
                 var at = cursor;
-                var page = StoreRetries.get(() -> store.entities(type.name() + "/", at, PAGE));
+                var page = StoreRetries.get(() -> store.entities(EntityName.prefixOf(type.name()), at, PAGE));
                 workers.forEach(page.entities(), extent -> index(entity, extent));
                 if (!mayContinue.getAsBoolean()) return false;
                 cursor = page.next();

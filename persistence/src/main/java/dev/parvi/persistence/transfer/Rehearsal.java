@@ -3,6 +3,7 @@ package dev.parvi.persistence.transfer;
 import com.google.protobuf.Message;
 import dev.parvi.entity.CommandPipeline.Unreplayable;
 import dev.parvi.entity.Entity;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntitySnapshots;
@@ -78,8 +79,8 @@ public final class Rehearsal {
                 var cursor = "";
                 do {
                     var at = cursor;
-                    var page =
-                            StoreRetries.get(() -> store.entities(entity.type().name() + "/", at, PAGE));
+                    var page = StoreRetries.get(() ->
+                            store.entities(EntityName.prefixOf(entity.type().name()), at, PAGE));
                     if (sample == 0) workers.forEach(page.entities(), extent -> replay(entity, extent));
                     else page.entities().forEach(selected::add);
                     cursor = page.next();

@@ -8,6 +8,7 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.http.ExternalMessages;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +58,7 @@ final class CommandMapping implements RecordMapping {
         if (record.value() == null) throw new IllegalArgumentException("the record has no value");
         var request = request(record.value());
         var id = messages.requireId(idField == null ? key(record) : (String) request.getField(idField));
-        return new Work(type + "/" + id, entities -> send(entities, id, request));
+        return new Work(new EntityName(type.name(), id).text(), entities -> send(entities, id, request));
     }
 
     private Message request(byte[] value) {

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.Tombstone;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,7 @@ class EventPublisher<E extends Message> extends EventConsumer<E> {
     private void send(String kind, byte @Nullable [] value, EventContext context) {
         var record = new ProducerRecord<>(out.topic(), context.id().getBytes(UTF_8), value);
         add(record, "ce_specversion", "1.0");
-        add(record, "ce_id", type.name() + "/" + context.id() + "/" + context.revision());
+        add(record, "ce_id", new EntityName(type.name(), context.id()) + "/" + context.revision());
         add(record, "ce_source", out.source());
         add(record, "ce_type", kind);
         add(record, "ce_subject", context.id());

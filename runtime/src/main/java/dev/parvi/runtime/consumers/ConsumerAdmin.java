@@ -10,6 +10,7 @@ import dev.parvi.entity.delivery.Positions;
 import dev.parvi.entity.delivery.Purger;
 import dev.parvi.entity.delivery.Schedule.Timer;
 import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.ConsumerPosition;
@@ -130,7 +131,7 @@ public final class ConsumerAdmin {
     public void explain(String entity, Explanation.Builder explanation) {
         var scheduled = new ArrayList<ScheduledCommand>();
         for (var consumer : consumers) {
-            if (!entity.startsWith(consumer.type().name() + "/")) continue;
+            if (!entity.startsWith(EntityName.prefixOf(consumer.type().name()))) continue;
             var log = new PositionLog(store, consumer.name(), store.workerOf(entity));
             try {
                 pending(consumer, entity, log.read().join()).ifPresent(explanation::addPending);
@@ -157,7 +158,7 @@ public final class ConsumerAdmin {
                 view.setRecurrence(command.getRecurrence().getCron() + " "
                         + command.getRecurrence().getZone());
             return view.setTime(Timestamps.fromMillis(due.toEpochMilli()))
-                    .setEntity(command.getEntityType() + "/" + command.getEntityId())
+                    .setEntity(new EntityName(command.getEntityType(), command.getEntityId()).text())
                     .setMethod(command.getMethod())
                     .build();
         } catch (InvalidProtocolBufferException unreadable) {

@@ -7,6 +7,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.lists.ListPlan;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.http.streams.EntityHistory;
 import dev.parvi.persistence.DamagedRecord;
@@ -185,7 +186,7 @@ public final class NodeHistory implements EntityHistory {
     }
 
     private static String prefix(EntityType<?, ?> type) {
-        return type.name() + "/";
+        return EntityName.prefixOf(type.name());
     }
 
     private static PastEvent past(EntityType<?, ?> type, StoredEvent stored) {

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
@@ -54,7 +55,7 @@ public final class StateReplayer {
      * @throws DamagedRecord if an event is missing or differs from what was stored
      */
     public StateAt at(Entity<?, ?> entity, String id, String when) {
-        var head = join(store.head(entity.type().name() + "/" + id));
+        var head = join(store.head(new EntityName(entity.type().name(), id).text()));
         var replayed = new Replay<>(entity, id);
         return when.matches("\\d{1,18}")
                 ? replayed.to(Math.min(Long.parseLong(when), head), null)
@@ -108,7 +109,7 @@ public final class StateReplayer {
 
         Replay(Entity<S, E> entity, String id) {
             this.pipeline = CommandPipeline.of(entity, id, NO_OUTCOMES);
-            this.name = entity.type().name() + "/" + id;
+            this.name = new EntityName(entity.type().name(), id).text();
         }
 
         /** Replays up to a revision, or up to the last event that is not after a time. */

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
@@ -70,9 +71,9 @@ public final class ExplainRoutes {
     }
 
     private Answer explain(String type, String id) {
-        var stored = stored(type + "/" + id);
+        var stored = stored(new EntityName(type, id).text());
         var known = explainer.explain(type, id).join().setStored(stored.join());
-        if (known.getStored().getRevision() > 0) addConsumers(known, type + "/" + id);
+        if (known.getStored().getRevision() > 0) addConsumers(known, new EntityName(type, id).text());
         return json(Explainer.diagnosed(known).toBuilder().addAllFindings(ofCluster.get()));
     }
 
@@ -129,7 +130,7 @@ public final class ExplainRoutes {
     }
 
     private boolean isShown(TopRow entity) {
-        return types.stream().anyMatch(type -> entity.getName().startsWith(type + "/"));
+        return types.stream().anyMatch(type -> entity.getName().startsWith(EntityName.prefixOf(type)));
     }
 
     static Answer json(MessageOrBuilder message) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
@@ -71,7 +72,7 @@ public final class HistoryRoutes {
     private Answer history(Entity<?, ?> entity, String id, Request request) {
         var from = number(request, "from", 1, Long.MAX_VALUE);
         var max = number(request, "max", EVENTS, EVENTS_MAX);
-        var name = entity.type().name() + "/" + id;
+        var name = new EntityName(entity.type().name(), id).text();
         var events = new ArrayList<StoredEvent>();
         var head = StateReplayer.join(store.head(name)
                 .thenCombine(store.replay(name, from, Long.MAX_VALUE, max, events::add), (found, done) -> found));

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.management;
 
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.http.signin.Principal;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -73,12 +74,12 @@ public final class Request {
 
     /** Returns the entity type, if {@link #rest} consists of a type and an id. */
     public String entityType() {
-        return rest.substring(0, Math.max(0, rest.indexOf('/')));
+        return EntityName.parse(rest).type();
     }
 
     /** Returns the entity id, if {@link #rest} consists of a type and an id. It may contain slashes. */
     public String entityId() {
-        return rest.substring(rest.indexOf('/') + 1);
+        return EntityName.parse(rest).id();
     }
 
     private static Map<String, String> query(@Nullable String raw) {

@@ -5,6 +5,7 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.entity.delivery.Withheld;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.CommandView;
 import dev.parvi.protobuf.CommandView.Stage;
 import dev.parvi.protobuf.ExplanationOrBuilder;
@@ -241,7 +242,7 @@ final class Diagnosis {
     }
 
     private String name() {
-        return known.getEntityType() + "/" + known.getEntityId();
+        return new EntityName(known.getEntityType(), known.getEntityId()).text();
     }
 
     /** Returns the mean time. Returns zero for one or two commands, because they may have been the first on a cold node. */

@@ -1,5 +1,6 @@
 package dev.parvi.sharding.explain;
 
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EntityAsk;
 import dev.parvi.protobuf.FailingTask;
 import dev.parvi.protobuf.NodeName;
@@ -105,7 +106,7 @@ final class ExplainerActor extends AbstractActor {
     }
 
     private NodeView.Builder view(EntityAsk ask) {
-        var name = ask.getEntityType() + "/" + ask.getEntityId();
+        var name = new EntityName(ask.getEntityType(), ask.getEntityId()).text();
         var view = NodeView.newBuilder().setNode(self).addAllFailures(here.failures(name));
         var live = here.live(name, Now.take());
         if (live != null) view.setLive(live.setOutcomesMax(here.outcomesMax()));
@@ -149,6 +150,6 @@ final class ExplainerActor extends AbstractActor {
     }
 
     private static String type(String entity) {
-        return entity.substring(0, entity.indexOf('/'));
+        return EntityName.parse(entity).type();
     }
 }

@@ -5,6 +5,7 @@ import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.outcomes.Logs.Entry;
 import dev.parvi.entity.outcomes.OutcomeLog;
 import dev.parvi.entity.ownership.Roster;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.EventRecord;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class Disk {
     }
 
     static String typeOf(String entity) {
-        return entity.substring(0, entity.indexOf('/'));
+        return EntityName.parse(entity).type();
     }
 
     /** Returns the ids, with their types, of all entities that have events. */

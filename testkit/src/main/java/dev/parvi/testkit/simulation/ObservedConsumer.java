@@ -5,6 +5,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.delivery.DeliveryContext;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.Tombstone;
 import java.util.concurrent.CompletableFuture;
 
@@ -53,7 +54,7 @@ final class ObservedConsumer<E extends Message> extends EventConsumer<E> {
 
     private void observe(Message event, DeliveryContext context) throws Exception {
         var loop = cluster.loop();
-        var delivered = new Delivered(name, type().name() + "/" + context.id(), context.revision());
+        var delivered = new Delivered(name, new EntityName(type().name(), context.id()).text(), context.revision());
         loop.trace(() -> node + " delivers " + delivered);
         cluster.operator().onDelivery(delivered);
         if (cluster.network().hasOutage()) {

@@ -6,6 +6,7 @@ import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.Schedule;
 import dev.parvi.entity.ownership.Roster;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
 import java.util.HashMap;
 import java.util.List;
@@ -102,7 +103,7 @@ final class StoreConnection implements DeliveryStore {
             var states = new HashMap<String, Message>();
             for (var name : disk.entities()) {
                 if (!Disk.typeOf(name).equals(list.type().name())) continue;
-                var id = name.substring(name.indexOf('/') + 1);
+                var id = EntityName.parse(name).id();
                 var pipeline = CommandPipeline.of(entity, id, cluster.limits());
                 disk.history(name).forEach(entry -> pipeline.replay(entry.event(), entry.revision()));
                 if (!pipeline.isDeleted()) states.put(id, pipeline.state());

@@ -1,6 +1,7 @@
 package dev.parvi.persistence.pekkojournal;
 
 import com.google.protobuf.Message;
+import dev.parvi.entity.util.EntityName;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
@@ -52,7 +53,7 @@ public interface JournalMapping {
 
         /** Returns the entity's name in the event store. */
         public String persistenceId() {
-            return type + "/" + id;
+            return new EntityName(type, id).text();
         }
     }
 }

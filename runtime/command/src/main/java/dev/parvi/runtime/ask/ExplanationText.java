@@ -1,6 +1,7 @@
 package dev.parvi.runtime.ask;
 
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.CommandView;
 import dev.parvi.protobuf.CommandView.Stage;
 import dev.parvi.protobuf.Explanation;
@@ -24,7 +25,7 @@ final class ExplanationText {
     ExplanationText(Explanation known, Instant now) {
         this.known = known;
         this.now = now;
-        this.name = known.getEntityType() + "/" + known.getEntityId();
+        this.name = new EntityName(known.getEntityType(), known.getEntityId()).text();
     }
 
     void print(PrintWriter out) {

@@ -6,6 +6,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import com.typesafe.config.Config;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.config.LayeredSettings;
 import dev.parvi.runtime.config.NodeSettings;
@@ -134,11 +135,11 @@ final class ManagementClient {
 
     /** Returns the path of an entity, which the user has given by type and id. */
     static String entityPath(String entity) {
-        var slash = entity.indexOf('/');
-        if (slash <= 0 || slash == entity.length() - 1)
+        var name = EntityName.parse(entity);
+        if (name.type().isEmpty() || name.id().isEmpty())
             throw StartFailure.usage(
                     "An entity is given by type and id, such as account/alice, not \"" + entity + "\".");
-        return "/" + segment(entity.substring(0, slash)) + "/" + segment(entity.substring(slash + 1));
+        return "/" + segment(name.type()) + "/" + segment(name.id());
     }
 
     static String segment(String text) {

@@ -2,6 +2,7 @@ package dev.parvi.runtime.command;
 
 import com.google.protobuf.Message;
 import com.typesafe.config.Config;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.pekkojournal.JournalEvent;
 import dev.parvi.persistence.pekkojournal.JournalMapping;
@@ -121,7 +122,8 @@ final class ImportCommand extends TransferCommand {
     private boolean isDeclared(String prefix, ClassLoader loader) {
         try (var code = UserCode.forReading(options().layers(entities.keys()), loader)) {
             return code.entities().stream()
-                    .anyMatch(entity -> prefix.equals(entity.type().name() + "/"));
+                    .anyMatch(entity ->
+                            prefix.equals(EntityName.prefixOf(entity.type().name())));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.parvi.runtime.command;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
@@ -26,10 +27,9 @@ final class PastState {
     private final String id;
 
     PastState(EventStore store, List<Entity<?, ?>> known, String name) {
-        var slash = name.indexOf('/');
-        var type = name.substring(0, Math.max(0, slash));
+        var type = EntityName.parse(name).type();
         this.name = name;
-        this.id = name.substring(slash + 1);
+        this.id = EntityName.parse(name).id();
         this.entity = known.stream()
                 .filter(each -> each.type().name().equals(type))
                 .findFirst()

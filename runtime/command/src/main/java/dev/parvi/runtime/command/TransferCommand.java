@@ -1,6 +1,7 @@
 package dev.parvi.runtime.command;
 
 import com.typesafe.config.Config;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
@@ -77,7 +78,7 @@ abstract class TransferCommand implements Callable<Integer> {
         if (!createsStore()) StoreOptions.requireExisting(config);
         var progress = new ProgressLine(spec.commandLine().getErr(), participle, LogSetup.isTerminal());
         try (var store = StoreOptions.open(config)) {
-            return run(store, type == null ? "" : type + "/", progress);
+            return run(store, type == null ? "" : EntityName.prefixOf(type), progress);
         } catch (TransferFailure failure) {
             progress.end();
             throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(failure.sentence()));

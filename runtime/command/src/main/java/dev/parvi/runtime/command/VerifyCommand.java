@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.schema.ConsumerCheck;
 import dev.parvi.persistence.schema.RpcCheck;
@@ -185,7 +186,7 @@ final class VerifyCommand extends TransferCommand {
         var code = UserCode.withConsumerNames(options().layers(Map.of()), EntityCatalog.loader(jars));
         loaded.add(code);
         return code.entities().stream()
-                .filter(entity -> (entity.type().name() + "/").startsWith(prefix))
+                .filter(entity -> EntityName.prefixOf(entity.type().name()).startsWith(prefix))
                 .toList();
     }
 

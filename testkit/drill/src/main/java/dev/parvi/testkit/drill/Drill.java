@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.runtime.ask.SignedInClient;
@@ -265,7 +266,7 @@ final class Drill {
             }
             Judge.Requests requests = (entity, method, key) -> {
                 // The decisions of other types may depend on the time.
-                if (!plan.alwaysStoring().contains(entity.substring(0, entity.indexOf('/')))) return Optional.empty();
+                if (!plan.alwaysStoring().contains(EntityName.parse(entity).type())) return Optional.empty();
                 return DrillClient.Key.isValid(key) ? Optional.of(workload.requestOf(key)) : effects.requestOf(key);
             };
             console.print("comparing the journal with the clients' answers");

@@ -1,5 +1,6 @@
 package dev.parvi.testkit.drill;
 
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.testkit.drill.Sender.Answer;
 import dev.parvi.testkit.drill.Sender.Meaning;
 import dev.parvi.testkit.history.History;
@@ -173,7 +174,7 @@ final class DrillClient implements Runnable {
 
         @Override
         public String toString() {
-            return request.type() + '/' + id + '/' + request.path() + ' ' + request.json();
+            return new EntityName(request.type(), id).text() + '/' + request.path() + ' ' + request.json();
         }
     }
 

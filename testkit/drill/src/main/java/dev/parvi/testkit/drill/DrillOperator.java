@@ -3,6 +3,7 @@ package dev.parvi.testkit.drill;
 import com.google.protobuf.Value;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.runtime.command.Parvi;
 import dev.parvi.testkit.cluster.StoreServer;
@@ -151,7 +152,7 @@ final class DrillOperator {
         for (var type : plan.requests().deletableTypeNames())
             for (var n = 0; n < DELETIONS_EACH; n++) {
                 var id = plan.idPrefix() + (kept + random.nextInt(plan.ids() - kept));
-                log.fault("delete " + type + '/' + id);
+                log.fault("delete " + new EntityName(type, id));
                 workload.delete(type, id);
             }
     }

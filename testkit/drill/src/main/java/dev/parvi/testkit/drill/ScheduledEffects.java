@@ -2,6 +2,7 @@ package dev.parvi.testkit.drill;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.parvi.entity.delivery.Schedule.Change;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.CommandEnvelope;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,8 +124,9 @@ final class ScheduledEffects {
 
         @Override
         public String toString() {
-            return "the " + command.getMethod() + " of " + command.getEntityType() + "/" + command.getEntityId()
-                    + " that revision " + change.revision() + " of " + change.entity() + " scheduled for " + time();
+            return "the " + command.getMethod() + " of "
+                    + new EntityName(command.getEntityType(), command.getEntityId()) + " that revision "
+                    + change.revision() + " of " + change.entity() + " scheduled for " + time();
         }
     }
 }

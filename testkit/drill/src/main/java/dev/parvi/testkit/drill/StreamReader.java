@@ -1,5 +1,6 @@
 package dev.parvi.testkit.drill;
 
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.testkit.history.Sightings;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -44,7 +45,7 @@ final class StreamReader implements Runnable {
 
     /** Returns the entity's type and id, joined by a slash, as in the store. */
     String entity() {
-        return type + '/' + id;
+        return new EntityName(type, id).text();
     }
 
     /** Returns whether the rules of the entity type forbid the stream to this principal. */

@@ -1,5 +1,6 @@
 package dev.parvi.testkit.history;
 
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.testkit.history.Operation.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -108,6 +109,6 @@ public final class History {
 
     /** Interns entity names, so that a million operations do not hold a million strings. */
     private String nameOf(String type, String id) {
-        return names.computeIfAbsent(type + "/" + id, name -> name);
+        return names.computeIfAbsent(new EntityName(type, id).text(), name -> name);
     }
 }

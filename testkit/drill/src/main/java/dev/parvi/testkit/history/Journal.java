@@ -2,6 +2,7 @@ package dev.parvi.testkit.history;
 
 import com.google.protobuf.Message;
 import dev.parvi.entity.Entity;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.EventRecord;
 import java.util.Map;
@@ -41,7 +42,7 @@ public interface Journal {
         var states = new TreeMap<String, S>();
         for (var name : entities(entity.type().name()))
             Rerun.state(entity, name, this)
-                    .ifPresent(state -> states.put(name.substring(name.indexOf('/') + 1), state));
+                    .ifPresent(state -> states.put(EntityName.parse(name).id(), state));
         return states;
     }
 

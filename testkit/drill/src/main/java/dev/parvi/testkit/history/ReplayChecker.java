@@ -1,6 +1,7 @@
 package dev.parvi.testkit.history;
 
 import dev.parvi.entity.Entity;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.testkit.history.Judge.Requests;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +26,7 @@ final class ReplayChecker implements Checker {
     @Override
     public void check(Evidence evidence, Consumer<String> onViolation) {
         evidence.stored().damages().forEach(onViolation);
-        var slash = evidence.entity().indexOf('/');
-        var entity = byType.get(evidence.entity().substring(0, slash));
+        var entity = byType.get(EntityName.parse(evidence.entity()).type());
         if (entity == null || !evidence.stored().damages().isEmpty()) return;
         var rerun = Rerun.of(entity, evidence.entity(), evidence.stored().head(), requests, onViolation);
         evidence.read(rerun);

@@ -8,6 +8,7 @@ import dev.parvi.entity.CommandPipeline.Unreplayable;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.history.Judge.Requests;
 import java.time.Duration;
@@ -49,7 +50,7 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
     private Rerun(Entity<S, E> entity, String name, long head, Requests requests, Consumer<String> onViolation) {
         this.entity = entity;
         this.name = name;
-        this.id = name.substring(name.indexOf('/') + 1);
+        this.id = EntityName.parse(name).id();
         this.middle = head / 2;
         this.requests = requests;
         this.onViolation = onViolation;

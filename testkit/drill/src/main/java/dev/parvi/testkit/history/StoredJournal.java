@@ -1,6 +1,7 @@
 package dev.parvi.testkit.history;
 
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
@@ -50,7 +51,7 @@ final class StoredJournal implements Journal {
         var cursor = "";
         do {
             var at = cursor;
-            var page = await(() -> store.entities(type + "/", at, PAGE));
+            var page = await(() -> store.entities(EntityName.prefixOf(type), at, PAGE));
             page.entities().forEach(extent -> all.add(extent.entity()));
             cursor = page.next();
         } while (!cursor.isEmpty());

@@ -1,5 +1,6 @@
 package dev.parvi.testkit.history;
 
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.testkit.history.Operation.End;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ final class Trial {
     Verdict verdict() {
         var known = history.entities();
         known.stream()
-                .map(entity -> entity.substring(0, entity.indexOf('/')))
+                .map(entity -> EntityName.parse(entity).type())
                 .distinct()
                 .forEach(type -> entities.addAll(journal.entities(type)));
         entities.addAll(known);

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.parvi.entity.util;
+
+import org.jspecify.annotations.NullMarked;
