@@ -51,7 +51,7 @@ public final class ReaderPool<R> implements AutoCloseable {
         return future;
     }
 
-    /** Rejects new reads. */
+    /** Refuses new reads. */
     public void stop() {
         threads.shutdown();
     }

@@ -58,7 +58,7 @@ public abstract class SqlReads {
         findByKey = connection.prepareStatement(dialect.findByKey);
         findWriter = connection.prepareStatement("SELECT writer FROM event WHERE entity = ? AND revision = ?");
         findSnapshots = connection.prepareStatement("SELECT revision, writer, time, record, checksum FROM snapshot"
-                + " WHERE entity = ? AND revision BETWEEN ? AND ? AND time BETWEEN ? AND ? ORDER BY revision DESC");
+                + SqlSnapshots.IN_RANGE + " ORDER BY revision DESC");
         findEntities = connection.prepareStatement(dialect.findEntities);
         var timers = "SELECT entity, name, revision, time, command FROM timer"
                 + " WHERE owner = (SELECT number FROM entity WHERE id = ?) AND ";
@@ -144,11 +144,7 @@ public abstract class SqlReads {
 
     private Optional<Snapshot> loadNow(String entity, SnapshotRange range) throws SQLException {
         var known = find(entity);
-        findSnapshots.setLong(1, known.number);
-        findSnapshots.setLong(2, range.revisionMin());
-        findSnapshots.setLong(3, range.revisionMax());
-        findSnapshots.setLong(4, range.timeMin().toEpochMilli());
-        findSnapshots.setLong(5, range.timeMax().toEpochMilli());
+        SqlSnapshots.bind(findSnapshots, known.number, range);
         var entityBytes = RecordChecksum.entityBytes(entity);
         try (var rows = findSnapshots.executeQuery()) {
             while (rows.next()) {

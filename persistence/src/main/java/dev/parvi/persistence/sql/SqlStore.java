@@ -1,12 +1,14 @@
 package dev.parvi.persistence.sql;
 
 import dev.parvi.entity.KeySpelling;
+import dev.parvi.entity.NotServing;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.lists.ListRange;
 import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;
 import dev.parvi.persistence.RecordChecksum;
+import dev.parvi.persistence.StoreCounters;
 import dev.parvi.persistence.TimerStore;
 import java.sql.SQLException;
 import java.util.List;
@@ -14,26 +16,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The reads that all SQL stores have in common.
+ * The reads and writes that all SQL stores have in common.
  *
  * @param <R> the queries on one connection
  */
 public abstract class SqlStore<R extends SqlReads> implements EventStore {
+    private static final long SMALL_TASK_BYTES = 256;
+
     /** For the writers, which use it at the start of each transaction. */
     protected final RosterCheck roster = new RosterCheck();
 
+    protected final StoreCounters counters = new StoreCounters();
+    protected final WriteQueue queue;
+
+    protected SqlStore(WriteQueue queue) {
+        this.queue = queue;
+    }
+
     protected abstract ReaderPool<R> readers();
-
-    /** Appends events, and if that succeeds, changes timers in the same transaction. */
-    protected abstract CompletableFuture<AppendResult> append(Append append, List<TimerStore.Change> timers);
-
-    /** Changes timers of an owner in a transaction. */
-    protected abstract CompletableFuture<Void> changeTimers(String owner, long sizeBytes, TimerWork work);
-
-    /** Replaces the entries of an entity in indexes if its head is this revision. */
-    protected abstract CompletableFuture<Boolean> replaceEntries(String entity, long revision, Set<ListEntry> entries);
 
     /** Returns the hash under which an idempotency key is stored. */
     protected long hashOf(String key) {
@@ -41,7 +44,7 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
     }
 
     /** Returns the hash of each record's key. The values of empty keys are not used. */
-    protected final long[] keyHashes(List<Record> records) {
+    private long[] keyHashes(List<Record> records) {
         var hashes = new long[records.size()];
         for (var n = 0; n < hashes.length; n++) {
             var key = records.get(n).key();
@@ -52,7 +55,30 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
 
     @Override
     public final CompletableFuture<AppendResult> append(Append append) {
-        return append(append, List.of());
+        return submit(new AppendTask(append, List.of()));
+    }
+
+    @Override
+    public final CompletableFuture<Void> deleteTo(String entity, long revision) {
+        return change(entity, SMALL_TASK_BYTES, tables -> tables.deleteTo(entity, revision));
+    }
+
+    @Override
+    public final CompletableFuture<Void> save(Snapshot snapshot, int kept) {
+        var sizeBytes = SMALL_TASK_BYTES + snapshot.record().size();
+        return submit(new WriteTask<>(snapshot.entity(), snapshot.writer(), sizeBytes, true) {
+            @Override
+            @Nullable
+            Void write(SqlTables tables) throws SQLException {
+                tables.save(snapshot, kept);
+                return null;
+            }
+        });
+    }
+
+    @Override
+    public final CompletableFuture<Void> deleteSnapshots(String entity, SnapshotRange range) {
+        return change(entity, SMALL_TASK_BYTES, tables -> tables.deleteSnapshots(entity, range));
     }
 
     @Override
@@ -102,15 +128,80 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
         return readers().read(reads -> reads.entities(prefix, cursor, max));
     }
 
-    /** A change of timers, given the number of their owner. */
-    public interface TimerWork {
-        void run(SqlTimers timers, long owner) throws SQLException;
+    /** Adds the task to the queue, or refuses it if the queue is full or closed. */
+    protected <T> CompletableFuture<T> submit(WriteTask<T> task) {
+        var refusal = queue.offer(task);
+        if (refusal.isEmpty()) return task.future;
+        counters.onFailed(1);
+        return CompletableFuture.failedFuture(new NotServing(refusal));
+    }
+
+    private CompletableFuture<Void> change(String entity, long sizeBytes, Work work) {
+        return submit(new WriteTask<>(entity, "", sizeBytes, false) {
+            @Override
+            @Nullable
+            Void write(SqlTables tables) throws SQLException {
+                work.run(tables);
+                return null;
+            }
+        });
+    }
+
+    private CompletableFuture<Void> changeTimers(String owner, long sizeBytes, SqlTables.TimerWork work) {
+        return change(owner, sizeBytes, tables -> tables.changeTimers(owner, work));
+    }
+
+    private interface Work {
+        void run(SqlTables tables) throws SQLException;
+    }
+
+    /** Appends events, and if that succeeds, changes timers in the same transaction. */
+    private final class AppendTask extends WriteTask<AppendResult> {
+        private final Append append;
+        private final List<TimerStore.Change> timers;
+        private final long[] keyHashes;
+
+        AppendTask(Append append, List<TimerStore.Change> timers) {
+            super(
+                    append.entity(),
+                    append.writer(),
+                    append.sizeBytes() + TimerStore.Change.sizeBytes(timers),
+                    append.expectedRevision() == 0);
+            this.append = append;
+            this.timers = timers;
+            // Computed here, to keep work off the writers' threads.
+            this.keyHashes = keyHashes(append.records());
+        }
+
+        @Override
+        AppendResult write(SqlTables tables) throws SQLException {
+            var written = tables.append(append, keyHashes);
+            if (!timers.isEmpty() && written instanceof Appended)
+                tables.changeTimers(append.entity(), (table, owner) -> table.change(owner, timers));
+            return written;
+        }
+
+        @Override
+        public boolean addTo(EventStatement statement) {
+            result = timers.isEmpty() ? statement.add(append, keyHashes) : null;
+            return result != null;
+        }
+
+        @Override
+        void onStored(AppendResult stored) {
+            counters.onAnswered(append, stored);
+        }
     }
 
     private final class Lists implements ListStore {
         @Override
         public CompletableFuture<Boolean> replace(String entity, long revision, Set<ListEntry> entries) {
-            return replaceEntries(entity, revision, entries);
+            return submit(new WriteTask<>(entity, "", SMALL_TASK_BYTES, false) {
+                @Override
+                Boolean write(SqlTables tables) throws SQLException {
+                    return tables.replaceEntries(entity, revision, entries);
+                }
+            });
         }
 
         @Override
@@ -130,7 +221,7 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
 
         @Override
         public CompletableFuture<AppendResult> change(Append append, List<Change> changes) {
-            return append(append, changes);
+            return submit(new AppendTask(append, changes));
         }
 
         @Override

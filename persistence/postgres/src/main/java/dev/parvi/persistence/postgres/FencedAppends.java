@@ -6,6 +6,7 @@ import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.sql.RosterCheck;
+import dev.parvi.persistence.sql.WriteTask;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Stores the events of existing entities in one round trip: the usual case. Everything else needs {@link PostgresTables}, which locks the rows
  * of the entities first. Not thread-safe.
  */
-final class FencedAppends {
+final class FencedAppends implements WriteTask.EventStatement {
     /** The positions of an entity's events must have the order of their revisions. */
     private static final String STORE = MemberLock.SHARE + "WITH moved AS (UPDATE entity SET head = moving.head,"
             + " xact = greatest(xact, pg_current_xact_id())"
@@ -55,9 +56,8 @@ final class FencedAppends {
         this.store = connection.prepareStatement(STORE);
     }
 
-    /** Returns the result of the append if the head of its entity is as expected, or null if it cannot be added. */
-    @Nullable
-    AppendResult add(Append append, long[] keyHashes) {
+    @Override
+    public @Nullable AppendResult add(Append append, long[] keyHashes) {
         var expected = append.expectedRevision();
         if (expected == 0 || append.entries() != null || append.entity().equals(Roster.LOG)) return null;
         var entity = append.entity();
@@ -80,7 +80,7 @@ final class FencedAppends {
     boolean store(List<WriteTask<?>> group) throws SQLException {
         moved = Set.of();
         try {
-            for (var task : group) if (!task.isAddedTo(this)) return false;
+            for (var task : group) if (!task.addTo(this)) return false;
             moved = store();
             return !moved.isEmpty();
         } finally {
@@ -93,7 +93,7 @@ final class FencedAppends {
 
     /** Returns whether the last call of {@link #store} has stored the task. */
     boolean hasStored(WriteTask<?> task) {
-        return moved.contains(task.entity);
+        return moved.contains(task.entity());
     }
 
     /** Returns the entities whose events were stored. Both statements are one transaction. It stores nothing if the roster has changed. */

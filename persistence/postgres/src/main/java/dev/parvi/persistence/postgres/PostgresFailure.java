@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 enum PostgresFailure {
     /** The transaction conflicted with another one, and the server rolled it back. */
     COLLISION,
-    /** The server or the driver rejects the content of one write. The other writes of the group are valid. */
+    /** The server or the driver refuses the content of one write. The other writes of the group are valid. */
     REFUSED,
     /** The server is unavailable, does not respond, has no space or is read-only. A later attempt may succeed. */
     OTHER;

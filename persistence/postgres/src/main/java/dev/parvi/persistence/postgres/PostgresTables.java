@@ -11,8 +11,10 @@ import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.sql.RosterCheck;
-import dev.parvi.persistence.sql.SqlStore;
+import dev.parvi.persistence.sql.SqlSnapshots;
+import dev.parvi.persistence.sql.SqlTables;
 import dev.parvi.persistence.sql.SqlTimers;
+import dev.parvi.persistence.sql.WriteTask;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -27,7 +29,7 @@ import java.util.Set;
  * The statements of a writer inside one transaction. It first locks the rows of all entities of the group, then compares heads and gathers
  * events, and finally stores them in one round trip. Not thread-safe.
  */
-final class PostgresTables {
+final class PostgresTables implements SqlTables {
     /** All writers lock rows in this order, which prevents deadlocks. */
     static final String LOCK_ORDER = " ORDER BY id COLLATE \"C\"";
 
@@ -46,12 +48,11 @@ final class PostgresTables {
     private final PreparedStatement findEvents;
     private final PreparedStatement deleteEvents;
     private final PreparedStatement rememberDeletion;
-    private final PreparedStatement addSnapshot;
-    private final PreparedStatement pruneSnapshots;
-    private final PreparedStatement deleteSnapshots;
+    private final SqlSnapshots snapshots;
     private final SqlTimers timers;
     private final EntryBatch entries;
     private final Map<String, Row> rows = new HashMap<>();
+    private boolean inDoubt;
     private boolean wrote;
 
     PostgresTables(Connection connection, Fence fence, RosterCheck roster) throws SQLException {
@@ -69,30 +70,26 @@ final class PostgresTables {
                 "SELECT writer, record FROM event WHERE entity = ? AND revision BETWEEN ? AND ? ORDER BY revision");
         deleteEvents = connection.prepareStatement("DELETE FROM event WHERE entity = ? AND revision BETWEEN ? AND ?");
         rememberDeletion = connection.prepareStatement("UPDATE entity SET deleted = ? WHERE number = ?");
-        addSnapshot = connection.prepareStatement(
-                "INSERT INTO snapshot(entity, revision, writer, time, record, checksum) VALUES (?, ?, ?, ?, ?, ?)"
-                        + " ON CONFLICT (entity, revision) DO UPDATE SET writer = excluded.writer, time = excluded.time,"
-                        + " record = excluded.record, checksum = excluded.checksum");
-        pruneSnapshots = connection.prepareStatement("DELETE FROM snapshot WHERE entity = ? AND revision <="
-                + " (SELECT revision FROM snapshot WHERE entity = ? ORDER BY revision DESC LIMIT 1 OFFSET ?)");
-        deleteSnapshots = connection.prepareStatement(
-                "DELETE FROM snapshot WHERE entity = ? AND revision BETWEEN ? AND ? AND time BETWEEN ? AND ?");
+        snapshots = new SqlSnapshots(connection);
         timers = new SqlTimers(connection);
         entries = new EntryBatch(connection);
     }
 
     /**
      * Adds missing entities and locks the rows of the group's entities. All writers add rows in the same order too.
+     *
+     * @param inDoubt whether an earlier transaction may have stored the group
      */
-    void begin(List<WriteTask<?>> group) throws SQLException {
+    void begin(List<WriteTask<?>> group, boolean inDoubt) throws SQLException {
+        this.inDoubt = inDoubt;
         wrote = false;
         rows.clear();
         batch.clear();
         entries.clear();
-        var ids = group.stream().map(task -> task.entity).distinct().toArray();
+        var ids = group.stream().map(WriteTask::entity).distinct().toArray();
         var added = group.stream()
-                .filter(task -> task.addsEntity)
-                .map(task -> task.entity)
+                .filter(WriteTask::addsEntity)
+                .map(WriteTask::entity)
                 .distinct()
                 .sorted()
                 .toArray();
@@ -125,11 +122,8 @@ final class PostgresTables {
         return wrote;
     }
 
-    /**
-     * @param keyHashes the hashes of the records' keys, in the same order
-     * @param inDoubt whether an earlier transaction may have stored the append
-     */
-    AppendResult append(Append append, long[] keyHashes, boolean inDoubt) throws SQLException {
+    @Override
+    public AppendResult append(Append append, long[] keyHashes) throws SQLException {
         var row = rows.get(append.entity());
         if (row == null) return new Fenced(0);
         if (fence.allows(row.head, append.expectedRevision())) {
@@ -148,7 +142,8 @@ final class PostgresTables {
         return new Fenced(row.head);
     }
 
-    void deleteTo(String entity, long revision) throws SQLException {
+    @Override
+    public void deleteTo(String entity, long revision) throws SQLException {
         var row = rows.get(entity);
         if (row == null) return;
         var last = Math.min(revision, row.head);
@@ -165,44 +160,31 @@ final class PostgresTables {
         row.deleted = last;
     }
 
-    void save(Snapshot snapshot, int kept) throws SQLException {
+    @Override
+    public void save(Snapshot snapshot, int kept) throws SQLException {
         var row = Objects.requireNonNull(rows.get(snapshot.entity()), "a snapshot adds its entity");
         wrote = true;
-        var record = snapshot.record().toByteArray();
-        addSnapshot.setLong(1, row.number);
-        addSnapshot.setLong(2, snapshot.revision());
-        addSnapshot.setString(3, snapshot.writer());
-        addSnapshot.setLong(4, snapshot.time().toEpochMilli());
-        addSnapshot.setBytes(5, record);
-        addSnapshot.setLong(6, RecordChecksum.of(row.entityBytes, snapshot.revision(), record));
-        addSnapshot.executeUpdate();
-        pruneSnapshots.setLong(1, row.number);
-        pruneSnapshots.setLong(2, row.number);
-        pruneSnapshots.setInt(3, kept);
-        pruneSnapshots.executeUpdate();
+        snapshots.save(row.number, snapshot, kept);
     }
 
-    void deleteSnapshots(String entity, SnapshotRange range) throws SQLException {
+    @Override
+    public void deleteSnapshots(String entity, SnapshotRange range) throws SQLException {
         var row = rows.get(entity);
         if (row == null) return;
         wrote = true;
-        deleteSnapshots.setLong(1, row.number);
-        deleteSnapshots.setLong(2, range.revisionMin());
-        deleteSnapshots.setLong(3, range.revisionMax());
-        deleteSnapshots.setLong(4, range.timeMin().toEpochMilli());
-        deleteSnapshots.setLong(5, range.timeMax().toEpochMilli());
-        deleteSnapshots.executeUpdate();
+        snapshots.delete(row.number, range);
     }
 
-    void changeTimers(String owner, SqlStore.TimerWork work) throws SQLException {
+    @Override
+    public void changeTimers(String owner, TimerWork work) throws SQLException {
         var row = rows.get(owner);
         if (row == null) return;
         wrote = true;
         work.run(timers, row.number);
     }
 
-    /** Replaces the entries of the entity in indexes if its head is this revision. */
-    boolean replaceEntries(String entity, long revision, Set<ListEntry> current) {
+    @Override
+    public boolean replaceEntries(String entity, long revision, Set<ListEntry> current) {
         var row = rows.get(entity);
         if (row == null || row.head != revision) return false;
         wrote = true;

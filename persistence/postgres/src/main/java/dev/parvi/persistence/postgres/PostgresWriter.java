@@ -5,6 +5,8 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.persistence.StoreCounters;
 import dev.parvi.persistence.postgres.PostgresConnections.Session;
 import dev.parvi.persistence.sql.RosterCheck;
+import dev.parvi.persistence.sql.WriteQueue;
+import dev.parvi.persistence.sql.WriteTask;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +24,7 @@ final class PostgresWriter implements Runnable {
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
 
-    private final int lane;
-    private final WriteLanes lanes;
+    private final WriteQueue.Lane lane;
     private final PostgresConnections connections;
     private final PostgresTables.Fence fence;
     private final StoreCounters counters;
@@ -36,32 +37,29 @@ final class PostgresWriter implements Runnable {
     private volatile long busySince;
 
     PostgresWriter(
-            int lane,
-            WriteLanes lanes,
+            WriteQueue.Lane lane,
             PostgresConnections connections,
             PostgresTables.Fence fence,
             StoreCounters counters,
             RosterCheck roster) {
         this.roster = roster;
         this.lane = lane;
-        this.lanes = lanes;
         this.connections = connections;
         this.fence = fence;
         this.counters = counters;
     }
 
-    /** Runs until the lanes are closed and this one is empty. */
+    /** Runs until the queue is closed and this lane is empty. */
     @Override
     public void run() {
-        for (var group = lanes.take(lane); !group.isEmpty(); group = lanes.take(lane)) {
+        for (var group = lane.take(); !group.isEmpty(); group = lane.take()) {
             busySince = System.nanoTime();
             try {
                 write(group);
             } catch (Throwable unexpected) {
                 LOG.error("a writer failed and continues", unexpected);
                 drop();
-                for (var task : group)
-                    task.future.completeExceptionally(new OutcomeUnknown("the store's writer failed", unexpected));
+                for (var task : group) task.fail(new OutcomeUnknown("the store's writer failed", unexpected));
             } finally {
                 busySince = 0;
             }
@@ -170,8 +168,8 @@ final class PostgresWriter implements Runnable {
         var committing = false;
         try {
             var connected = connected();
-            connected.begin(group);
-            for (var task : group) task.run(connected, inDoubt);
+            connected.begin(group, inDoubt);
+            for (var task : group) task.run(connected);
             connected.flush();
             committing = true;
             commit();
@@ -197,7 +195,7 @@ final class PostgresWriter implements Runnable {
     }
 
     private void answer(List<WriteTask<?>> group) {
-        lanes.done(group);
+        lane.done(group);
         for (var task : group) if (!task.answer()) counters.onFailed(1);
     }
 
@@ -211,9 +209,9 @@ final class PostgresWriter implements Runnable {
     }
 
     private void fail(List<WriteTask<?>> group, RuntimeException failing) {
-        lanes.done(group);
+        lane.done(group);
         counters.onFailed(group.size());
-        for (var task : group) task.future.completeExceptionally(failing);
+        for (var task : group) task.fail(failing);
     }
 
     private String sentence(Throwable cause) {

@@ -4,7 +4,7 @@
  * <p>Start with {@code V1__event_store.sql}, then {@code PostgresTables}: the lock on an entity's row is the fence. A transaction locks the
  * rows of all its entities in a fixed order, compares the heads, and stores the events together with the new heads.
  *
- * <p>A write takes this path: {@code PostgresStore} adds a {@code WriteTask} to the bounded {@code WriteLanes}. An entity always uses the
+ * <p>A write takes this path: {@code SqlStore} adds a {@code WriteTask} to the bounded {@code WriteQueue}. An entity always uses the
  * same lane, and each lane has one {@code PostgresWriter} with one connection. The writer takes the waiting tasks and stores them in one
  * round trip if all are appends to existing entities ({@code FencedAppends}), and otherwise in three: lock and read, write, commit. Reads use
  * separate threads and connections ({@code PostgresReader}).
@@ -16,7 +16,7 @@
  * <p>{@code PostgresFeed} returns all events in the order of their labels, below every writer that may still commit.
  *
  * <p>{@code PostgresConnections} opens connections and avoids waits for a server that is unavailable. {@code PostgresSchema} creates the tables and
- * rejects those of another version.
+ * refuses those of another version.
  */
 @NullMarked
 package dev.parvi.persistence.postgres;

@@ -1,16 +1,13 @@
 package dev.parvi.persistence.sqlite;
 
-import dev.parvi.entity.NotServing;
-import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.persistence.FeedTail;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.RecordChecksum;
-import dev.parvi.persistence.StoreCounters;
 import dev.parvi.persistence.StoreThreads;
-import dev.parvi.persistence.TimerStore;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.sql.ReaderPool;
 import dev.parvi.persistence.sql.SqlStore;
+import dev.parvi.persistence.sql.WriteQueue;
 import dev.parvi.tasks.Daemons;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,17 +15,15 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Stores all data in one SQLite file, which several processes of a host may share.
  *
- * <p>A write takes this path: this class adds a task to the bounded {@link WriteQueue}. The single thread of {@link SqliteWriter} takes a
+ * <p>A write takes this path: {@link SqlStore} adds a task to the only lane of the {@link WriteQueue}. The single thread of {@link SqliteWriter} takes a
  * group of tasks ({@code GroupPacing} determines how long to gather them), executes it in one transaction through {@link SqliteTables},
  * syncs once, and then completes the futures. Reads use separate threads and connections ({@link ReaderPool}), and {@link SqliteUpkeep}
  * keeps the write-ahead log short. {@link SqliteKeys} indexes the hashes of idempotency keys in batches.
@@ -38,12 +33,9 @@ import org.slf4j.LoggerFactory;
  */
 final class SqliteStore extends SqlStore<SqliteReads> {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteStore.class);
-    private static final long SMALL_TASK_BYTES = 256;
 
     private final SqliteFile file;
     private final ToLongFunction<String> keyHash;
-    private final StoreCounters counters = new StoreCounters();
-    private final WriteQueue queue;
     private final SqliteWriter writer;
     private final ReaderPool<SqliteReads> readers;
     private final SqliteUpkeep upkeep;
@@ -53,10 +45,10 @@ final class SqliteStore extends SqlStore<SqliteReads> {
     private SqliteStore(
             SqliteFile file, PersistenceSettings settings, SqliteWriter.Opener opener, ToLongFunction<String> keyHash)
             throws SQLException, IOException {
+        super(WriteQueue.paced(settings));
         this.file = file;
         this.keyHash = keyHash;
-        this.queue = new WriteQueue(settings);
-        this.writer = new SqliteWriter(file, opener, queue, counters, roster);
+        this.writer = new SqliteWriter(file, opener, queue.lane(0), counters, roster);
         this.readers = new ReaderPool<>(openReaders(file, settings), settings.readerQueueMax());
         this.upkeep = new SqliteUpkeep(file, writer, counters, settings.walBytesMax());
         this.writerThread = Daemons.of("parvi-store-writer", writer);
@@ -107,46 +99,6 @@ final class SqliteStore extends SqlStore<SqliteReads> {
     }
 
     @Override
-    protected CompletableFuture<AppendResult> append(Append append, List<TimerStore.Change> timers) {
-        // Computed here rather than in the task, to keep work off the single writer thread.
-        var keyHashes = keyHashes(append.records());
-        return submit(new WriteQueue.Task<>(append.sizeBytes() + TimerStore.Change.sizeBytes(timers)) {
-            @Override
-            AppendResult write(SqliteTables tables) throws SQLException {
-                var result = tables.append(append, keyHashes);
-                if (!timers.isEmpty() && result instanceof Appended)
-                    tables.changeTimers(append.entity(), (table, owner) -> table.change(owner, timers));
-                return result;
-            }
-
-            @Override
-            void onStored(AppendResult stored) {
-                counters.onAnswered(append, stored);
-            }
-        });
-    }
-
-    @Override
-    public CompletableFuture<Void> deleteTo(String entity, long revision) {
-        return change(SMALL_TASK_BYTES, tables -> tables.deleteTo(entity, revision));
-    }
-
-    @Override
-    public CompletableFuture<Void> save(Snapshot snapshot, int kept) {
-        return change(SMALL_TASK_BYTES + snapshot.record().size(), tables -> tables.save(snapshot, kept));
-    }
-
-    @Override
-    public CompletableFuture<Void> deleteSnapshots(String entity, SnapshotRange range) {
-        return change(SMALL_TASK_BYTES, tables -> tables.deleteSnapshots(entity, range));
-    }
-
-    @Override
-    protected CompletableFuture<Void> changeTimers(String owner, long sizeBytes, TimerWork work) {
-        return change(sizeBytes, tables -> tables.changeTimers(owner, work));
-    }
-
-    @Override
     public CompletableFuture<FeedPage> feed(Slices slices, String prefix, String cursor, int max) {
         return readers.read(reads -> reads.feed(slices, prefix, cursor, max));
     }
@@ -177,37 +129,5 @@ final class SqliteStore extends SqlStore<SqliteReads> {
             LOG.error(
                     "{}: the disk does not respond, so the store stays open; writes without an acknowledgement may be lost",
                     file);
-    }
-
-    @Override
-    protected CompletableFuture<Boolean> replaceEntries(String entity, long revision, Set<ListEntry> entries) {
-        return submit(new WriteQueue.Task<>(SMALL_TASK_BYTES) {
-            @Override
-            Boolean write(SqliteTables tables) throws SQLException {
-                return tables.replace(entity, revision, entries);
-            }
-        });
-    }
-
-    private CompletableFuture<Void> change(long sizeBytes, Change change) {
-        return submit(new WriteQueue.Task<>(sizeBytes) {
-            @Override
-            @Nullable
-            Void write(SqliteTables tables) throws SQLException {
-                change.make(tables);
-                return null;
-            }
-        });
-    }
-
-    private <T> CompletableFuture<T> submit(WriteQueue.Task<T> task) {
-        var refusal = queue.offer(task);
-        if (refusal.isEmpty()) return task.future;
-        counters.onFailed(1);
-        return CompletableFuture.failedFuture(new NotServing(refusal));
-    }
-
-    private interface Change {
-        void make(SqliteTables tables) throws SQLException;
     }
 }

@@ -10,7 +10,8 @@ import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.sql.SqlReads;
-import dev.parvi.persistence.sql.SqlStore;
+import dev.parvi.persistence.sql.SqlSnapshots;
+import dev.parvi.persistence.sql.SqlTables;
 import dev.parvi.persistence.sql.SqlTimers;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -21,7 +22,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The statements of the writer, inside a transaction that holds SQLite's write lock. Not thread-safe. */
-final class SqliteTables {
+final class SqliteTables implements SqlTables {
     private final Heads heads = new Heads();
     private final PreparedStatement dataVersion;
     private final PreparedStatement findEntity;
@@ -31,9 +32,7 @@ final class SqliteTables {
     private final PreparedStatement deleteEvents;
     private final PreparedStatement emptyEvent;
     private final PreparedStatement rememberDeletion;
-    private final PreparedStatement addSnapshot;
-    private final PreparedStatement pruneSnapshots;
-    private final PreparedStatement deleteSnapshots;
+    private final SqlSnapshots snapshots;
     private final SqlTimers timers;
     private final SqliteLists lists;
     private final @Nullable SqliteKeys keys;
@@ -53,12 +52,7 @@ final class SqliteTables {
         emptyEvent = connection.prepareStatement(
                 "UPDATE event SET record = ?, checksum = ?, key_hash = NULL WHERE entity = ? AND revision = ?");
         rememberDeletion = connection.prepareStatement("UPDATE entity SET deleted = ? WHERE number = ?");
-        addSnapshot = connection.prepareStatement("INSERT OR REPLACE INTO"
-                + " snapshot(entity, revision, writer, time, record, checksum) VALUES (?, ?, ?, ?, ?, ?)");
-        pruneSnapshots = connection.prepareStatement("DELETE FROM snapshot WHERE entity = ?1 AND revision <="
-                + " (SELECT revision FROM snapshot WHERE entity = ?1 ORDER BY revision DESC LIMIT 1 OFFSET ?2)");
-        deleteSnapshots = connection.prepareStatement(
-                "DELETE FROM snapshot WHERE entity = ?" + " AND revision BETWEEN ? AND ? AND time BETWEEN ? AND ?");
+        snapshots = new SqlSnapshots(connection);
         timers = new SqlTimers(connection);
         lists = new SqliteLists(connection);
         keys = SqliteKeys.of(connection);
@@ -83,15 +77,14 @@ final class SqliteTables {
         return find(entity).head;
     }
 
-    void changeTimers(String owner, SqlStore.TimerWork work) throws SQLException {
+    @Override
+    public void changeTimers(String owner, TimerWork work) throws SQLException {
         wrote = true;
         work.run(timers, find(owner).number);
     }
 
-    /**
-     * @param keyHashes the hashes of the records' keys, in the same order
-     */
-    AppendResult append(Append append, long[] keyHashes) throws SQLException {
+    @Override
+    public AppendResult append(Append append, long[] keyHashes) throws SQLException {
         var row = find(append.entity());
         if (row.head != append.expectedRevision())
             return isStored(row, append) ? new Appended(append.lastRevision()) : new Fenced(row.head);
@@ -104,15 +97,16 @@ final class SqliteTables {
         return new Appended(row.head);
     }
 
-    /** Replaces the entries of the entity in indexes if its head is this revision. */
-    boolean replace(String entity, long revision, Set<ListEntry> entries) throws SQLException {
+    @Override
+    public boolean replaceEntries(String entity, long revision, Set<ListEntry> entries) throws SQLException {
         var row = find(entity);
         if (row.head != revision || row.number == 0) return false;
         if (lists.replace(row.number, entries)) wrote = true;
         return true;
     }
 
-    void deleteTo(String entity, long revision) throws SQLException {
+    @Override
+    public void deleteTo(String entity, long revision) throws SQLException {
         var row = find(entity);
         var last = Math.min(revision, row.head);
         if (last <= row.deleted) return;
@@ -128,33 +122,20 @@ final class SqliteTables {
         row.deleted = last;
     }
 
-    void save(Snapshot snapshot, int kept) throws SQLException {
+    @Override
+    public void save(Snapshot snapshot, int kept) throws SQLException {
         var row = find(snapshot.entity());
         number(snapshot.entity(), row);
         wrote = true;
-        var record = snapshot.record().toByteArray();
-        addSnapshot.setLong(1, row.number);
-        addSnapshot.setLong(2, snapshot.revision());
-        addSnapshot.setString(3, snapshot.writer());
-        addSnapshot.setLong(4, snapshot.time().toEpochMilli());
-        addSnapshot.setBytes(5, record);
-        addSnapshot.setLong(6, RecordChecksum.of(row.entityBytes, snapshot.revision(), record));
-        addSnapshot.executeUpdate();
-        pruneSnapshots.setLong(1, row.number);
-        pruneSnapshots.setInt(2, kept);
-        pruneSnapshots.executeUpdate();
+        snapshots.save(row.number, snapshot, kept);
     }
 
-    void deleteSnapshots(String entity, SnapshotRange range) throws SQLException {
+    @Override
+    public void deleteSnapshots(String entity, SnapshotRange range) throws SQLException {
         var row = find(entity);
         if (row.number == 0) return;
         wrote = true;
-        deleteSnapshots.setLong(1, row.number);
-        deleteSnapshots.setLong(2, range.revisionMin());
-        deleteSnapshots.setLong(3, range.revisionMax());
-        deleteSnapshots.setLong(4, range.timeMin().toEpochMilli());
-        deleteSnapshots.setLong(5, range.timeMax().toEpochMilli());
-        deleteSnapshots.executeUpdate();
+        snapshots.delete(row.number, range);
     }
 
     private Heads.Row find(String entity) throws SQLException {

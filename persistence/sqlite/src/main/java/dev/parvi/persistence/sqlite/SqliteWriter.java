@@ -4,6 +4,8 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.persistence.StoreCounters;
 import dev.parvi.persistence.sql.RosterCheck;
+import dev.parvi.persistence.sql.WriteQueue;
+import dev.parvi.persistence.sql.WriteTask;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +25,7 @@ final class SqliteWriter implements Runnable {
 
     private final SqliteFile file;
     private final Opener opener;
-    private final WriteQueue queue;
+    private final WriteQueue.Lane lane;
     private final StoreCounters counters;
     private final RosterCheck roster;
     /** Fair, because the writer takes the lock again immediately, and other threads must get a turn. */
@@ -36,11 +38,11 @@ final class SqliteWriter implements Runnable {
     private volatile @Nullable String failure;
     private volatile long busySince;
 
-    SqliteWriter(SqliteFile file, Opener opener, WriteQueue queue, StoreCounters counters, RosterCheck roster)
+    SqliteWriter(SqliteFile file, Opener opener, WriteQueue.Lane lane, StoreCounters counters, RosterCheck roster)
             throws SQLException {
         this.file = file;
         this.opener = opener;
-        this.queue = queue;
+        this.lane = lane;
         this.counters = counters;
         this.roster = roster;
         this.connection = opener.open(file);
@@ -49,7 +51,7 @@ final class SqliteWriter implements Runnable {
     /** Runs until the queue is closed and empty. */
     @Override
     public void run() {
-        for (var group = queue.take(); !group.isEmpty(); group = queue.take()) {
+        for (var group = lane.take(); !group.isEmpty(); group = lane.take()) {
             transaction.lock();
             awaitPause();
             busySince = System.nanoTime();
@@ -57,8 +59,7 @@ final class SqliteWriter implements Runnable {
                 write(group);
             } catch (Throwable unexpected) {
                 stop("the writer failed: " + unexpected, unexpected);
-                for (var task : group)
-                    task.future.completeExceptionally(new OutcomeUnknown("the store's writer failed", unexpected));
+                for (var task : group) task.fail(new OutcomeUnknown("the store's writer failed", unexpected));
             } finally {
                 busySince = 0;
                 transaction.unlock();
@@ -114,7 +115,7 @@ final class SqliteWriter implements Runnable {
         LOG.error("the store has stopped and accepts no more writes: {}", why, cause);
     }
 
-    private void write(List<WriteQueue.Task<?>> group) {
+    private void write(List<WriteTask<?>> group) {
         var stopped = failure;
         if (stopped != null) {
             fail(group, new NotServing("the store has stopped: " + stopped));
@@ -125,15 +126,15 @@ final class SqliteWriter implements Runnable {
         // repeated.
         if (outcome.kind == SqliteFailure.CONSTRAINT) outcome = attempt(group);
         if (outcome.cause == null) {
-            queue.done(group);
-            for (var task : group) task.succeed();
+            lane.done(group);
+            for (var task : group) task.answer();
         } else {
             answer(group, outcome.kind, outcome.cause, outcome.committing);
         }
     }
 
     /** Closes the connection after any failure inside a transaction: this rolls it back, and the driver has closed the failed statement. */
-    private Attempt attempt(List<WriteQueue.Task<?>> group) {
+    private Attempt attempt(List<WriteTask<?>> group) {
         var began = false;
         var committing = false;
         try {
@@ -153,7 +154,7 @@ final class SqliteWriter implements Runnable {
         }
     }
 
-    private void answer(List<WriteQueue.Task<?>> group, SqliteFailure kind, Throwable cause, boolean committing) {
+    private void answer(List<WriteTask<?>> group, SqliteFailure kind, Throwable cause, boolean committing) {
         var why = kind.of(file, cause);
         if (committing && !kind.commitsNothing()) {
             if (kind.stopsAfterCommit()) stop(why, cause);
@@ -174,10 +175,10 @@ final class SqliteWriter implements Runnable {
         LOG.warn("writes are rejected and nothing is stored: {}", why);
     }
 
-    private void fail(List<WriteQueue.Task<?>> group, RuntimeException failing) {
-        queue.done(group);
+    private void fail(List<WriteTask<?>> group, RuntimeException failing) {
+        lane.done(group);
         counters.onFailed(group.size());
-        for (var task : group) task.future.completeExceptionally(failing);
+        for (var task : group) task.fail(failing);
     }
 
     private SqliteConnection connected() throws SQLException {
