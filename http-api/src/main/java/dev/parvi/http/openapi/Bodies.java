@@ -55,7 +55,7 @@ final class Bodies {
         return new JsonObject().put("application/json", json);
     }
 
-    private static JsonObject of(Descriptor message, JsonObject schema, JsonValue example) {
+    private static JsonObject of(Descriptor message, JsonObject schema, Object example) {
         var json = new JsonObject().put("schema", schema).put("example", example);
         var binary = new JsonObject()
                 .put(

@@ -74,7 +74,7 @@ final class Constraints {
 
     private static void addText(JsonObject schema, StringRules rules) {
         if (rules.hasConst()) schema.put("const", rules.getConst());
-        if (rules.getInCount() > 0) schema.put("enum", JsonValue.texts(rules.getInList()));
+        if (rules.getInCount() > 0) schema.put("enum", rules.getInList());
         if (rules.hasLen()) schema.put("minLength", rules.getLen()).put("maxLength", rules.getLen());
         if (rules.hasMinLen()) schema.put("minLength", rules.getMinLen());
         if (rules.hasMaxLen()) schema.put("maxLength", rules.getMaxLen());
@@ -146,27 +146,27 @@ final class Constraints {
      *
      * @param value the field itself, or the value field of a map
      */
-    static Optional<JsonValue> example(FieldDescriptor field, FieldDescriptor value) {
+    static Optional<Object> example(FieldDescriptor field, FieldDescriptor value) {
         var rules = rules(field);
         if (field.isMapField()) rules = rules.getMap().getValues();
         else if (field.isRepeated()) rules = rules.getRepeated().getItems();
         return rules.hasString() ? textExample(field, rules.getString()) : numberExample(value, rules);
     }
 
-    private static Optional<JsonValue> textExample(FieldDescriptor field, StringRules rules) {
-        if (rules.getExampleCount() > 0) return Optional.of(JsonValue.text(rules.getExample(0)));
-        if (rules.hasConst()) return Optional.of(JsonValue.text(rules.getConst()));
-        if (rules.getInCount() > 0) return Optional.of(JsonValue.text(rules.getIn(0)));
+    private static Optional<Object> textExample(FieldDescriptor field, StringRules rules) {
+        if (rules.getExampleCount() > 0) return Optional.of(rules.getExample(0));
+        if (rules.hasConst()) return Optional.of(rules.getConst());
+        if (rules.getInCount() > 0) return Optional.of(rules.getIn(0));
         var format = FORMATS.get(rules.getWellKnownCase());
-        if (format != null) return Optional.of(JsonValue.text(format.example));
+        if (format != null) return Optional.of(format.example);
         var name = field.getName().replace('_', '-');
         var least = rules.hasLen() ? rules.getLen() : rules.getMinLen();
         var most = rules.hasLen() ? rules.getLen() : rules.hasMaxLen() ? rules.getMaxLen() : Long.MAX_VALUE;
-        if (name.length() < least) return Optional.of(JsonValue.text(name + "x".repeat((int) least - name.length())));
-        return name.length() > most ? Optional.of(JsonValue.text(name.substring(0, (int) most))) : Optional.empty();
+        if (name.length() < least) return Optional.of(name + "x".repeat((int) least - name.length()));
+        return name.length() > most ? Optional.of(name.substring(0, (int) most)) : Optional.empty();
     }
 
-    private static Optional<JsonValue> numberExample(FieldDescriptor field, FieldRules rules) {
+    private static Optional<Object> numberExample(FieldDescriptor field, FieldRules rules) {
         if (rules.getTypeCase() == FieldRules.TypeCase.TYPE_NOT_SET || !isNumber(field)) return Optional.empty();
         var kind = kind(rules);
         var chosen = first(kind, "example")
@@ -176,8 +176,7 @@ final class Constraints {
                 .or(() -> number(kind, "gt").map(bound -> bound.longValue() + 1))
                 .or(() -> number(kind, "lte"))
                 .or(() -> number(kind, "lt").map(bound -> bound.longValue() - 1));
-        return chosen.map(
-                number -> field.getType().name().endsWith("64") ? JsonValue.text(number.toString()) : value(number));
+        return chosen.map(number -> field.getType().name().endsWith("64") ? number.toString() : value(number));
     }
 
     private static boolean isNumber(FieldDescriptor field) {
@@ -229,10 +228,10 @@ final class Constraints {
                 : Optional.empty();
     }
 
-    private static JsonValue value(Number number) {
-        return number.doubleValue() == number.longValue()
-                ? JsonValue.number(number.longValue())
-                : JsonValue.fraction(number.doubleValue());
+    /** Returns a whole number without a fraction. A conditional expression would convert both cases to {@code double}. */
+    private static Number value(Number number) {
+        if (number.doubleValue() == number.longValue()) return number.longValue();
+        return number.doubleValue();
     }
 
     private record Format(String name, String example) {}

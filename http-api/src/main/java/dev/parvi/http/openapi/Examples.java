@@ -19,17 +19,17 @@ final class Examples {
         this.comments = comments;
     }
 
-    JsonValue of(Descriptor message) {
+    Object of(Descriptor message) {
         return of(message, new ArrayDeque<>());
     }
 
     /** Returns an example without these fields. */
-    JsonValue without(Descriptor message, List<String> fields) {
+    Object without(Descriptor message, List<String> fields) {
         return of(message, fields, new ArrayDeque<>());
     }
 
     /** Returns an example value of one field. */
-    JsonValue of(FieldDescriptor field) {
+    Object of(FieldDescriptor field) {
         var outer = new ArrayDeque<Descriptor>();
         outer.push(field.getContainingType());
         var example = new JsonObject();
@@ -37,11 +37,11 @@ final class Examples {
         return example.names().isEmpty() ? new JsonObject() : example.value(field.getJsonName());
     }
 
-    private JsonValue of(Descriptor message, Deque<Descriptor> outer) {
+    private Object of(Descriptor message, Deque<Descriptor> outer) {
         return of(message, List.of(), outer);
     }
 
-    private JsonValue of(Descriptor message, List<String> without, Deque<Descriptor> outer) {
+    private Object of(Descriptor message, List<String> without, Deque<Descriptor> outer) {
         if (WellKnown.is(message)) return WellKnown.example(message);
         outer.push(message);
         var example = new JsonObject();
@@ -67,12 +67,11 @@ final class Examples {
                 entries.put(
                         Scalars.keyExample(field.getMessageType().findFieldByNumber(1)), single(field, value, outer));
             example.put(name, entries);
-        } else if (field.isRepeated())
-            example.put(name, JsonValue.list(isTooMuch ? List.of() : List.of(single(field, field, outer))));
+        } else if (field.isRepeated()) example.put(name, isTooMuch ? List.of() : List.of(single(field, field, outer)));
         else if (!isTooMuch) example.put(name, single(field, field, outer));
     }
 
-    private JsonValue single(FieldDescriptor field, FieldDescriptor value, Deque<Descriptor> outer) {
+    private Object single(FieldDescriptor field, FieldDescriptor value, Deque<Descriptor> outer) {
         if (value.getJavaType() == FieldDescriptor.JavaType.MESSAGE) return of(value.getMessageType(), outer);
         var given = comments.example(value.getFullName());
         return given.isEmpty()

@@ -95,7 +95,7 @@ final class HistoryPaths {
 
     /** OpenAPI 3.1 has no keyword for the events of a stream. The keywords of JSON Schema for embedded content are the closest match. */
     private static JsonObject stream(List<JsonObject> data) {
-        var one = data.size() == 1 ? data.get(0) : new JsonObject().put("anyOf", JsonValue.list(data));
+        var one = data.size() == 1 ? data.get(0) : new JsonObject().put("anyOf", data);
         return text("Server-sent events with this JSON as `data`.")
                 .put("contentMediaType", STREAM)
                 .put("contentSchema", one);
@@ -121,10 +121,10 @@ final class HistoryPaths {
             JsonObject answers) {
         return new JsonObject()
                 .put("operationId", type.name() + id)
-                .put("tags", JsonValue.texts(List.of(type.name())))
+                .put("tags", List.of(type.name()))
                 .put("summary", summary)
                 .put("description", description)
-                .put("parameters", JsonValue.list(sent))
+                .put("parameters", sent)
                 .put("responses", answers);
     }
 
@@ -134,7 +134,7 @@ final class HistoryPaths {
         return new JsonObject()
                 .put("type", "object")
                 .put("properties", new JsonObject().put("events", all).put("next", next))
-                .put("required", JsonValue.texts(List.of("events", "next")));
+                .put("required", List.of("events", "next"));
     }
 
     private JsonObject event(EntityType<?, ?> type) {
@@ -152,7 +152,7 @@ final class HistoryPaths {
                 .put("type", "object")
                 .put("description", "The state of an entity at a revision.")
                 .put("properties", properties)
-                .put("required", JsonValue.texts(List.of("revision", "snapshot")));
+                .put("required", List.of("revision", "snapshot"));
     }
 
     private JsonObject described(EntityType<?, ?> type) {
@@ -181,31 +181,29 @@ final class HistoryPaths {
         return new JsonObject()
                 .put("type", "object")
                 .put("properties", properties)
-                .put("required", JsonValue.texts(List.of("revision", "time")))
+                .put("required", List.of("revision", "time"))
                 .put("dependentRequired", together())
                 .put("dependentSchemas", new JsonObject().put(METHOD, caused()).put(HIDDEN, alone()));
     }
 
     private static JsonObject together() {
-        return new JsonObject()
-                .put(EVENT, JsonValue.texts(List.of(METHOD)))
-                .put(DELETED, JsonValue.texts(List.of(METHOD)));
+        return new JsonObject().put(EVENT, List.of(METHOD)).put(DELETED, List.of(METHOD));
     }
 
     /** A command either causes an event or deletes the entity. */
     private static JsonObject caused() {
-        return new JsonObject().put("oneOf", JsonValue.list(List.of(with(EVENT), with(DELETED))));
+        return new JsonObject().put("oneOf", List.of(with(EVENT), with(DELETED)));
     }
 
     /** Lists the required field among the properties too, because linters look for it there. */
     private static JsonObject with(String name) {
         return new JsonObject()
                 .put("properties", new JsonObject().put(name, new JsonObject()))
-                .put("required", JsonValue.texts(List.of(name)));
+                .put("required", List.of(name));
     }
 
     private static JsonObject alone() {
-        var visible = new JsonObject().put("enum", JsonValue.texts(List.of(METHOD, EVENT, DELETED)));
+        var visible = new JsonObject().put("enum", List.of(METHOD, EVENT, DELETED));
         return new JsonObject().put("propertyNames", new JsonObject().put("not", visible));
     }
 
@@ -225,7 +223,7 @@ final class HistoryPaths {
                         new JsonObject()
                                 .put("field", text("The path of the field, such as `items[2].price`."))
                                 .put("reason", text("Why it is missing.")))
-                .put("required", JsonValue.texts(List.of("field", "reason")));
+                .put("required", List.of("field", "reason"));
         return new JsonObject()
                 .put("type", "array")
                 .put("items", fault)

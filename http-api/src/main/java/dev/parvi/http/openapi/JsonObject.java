@@ -1,31 +1,30 @@
 package dev.parvi.http.openapi;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** A mutable JSON object that keeps the order of its fields. */
-final class JsonObject implements JsonValue {
-    private final Map<String, JsonValue> fields = new LinkedHashMap<>();
+/**
+ * A mutable JSON object that keeps the order of its fields. A value is a string, a number, a boolean, {@link #NULL}, another object or a
+ * list of values. Jackson's own tree would add jackson-databind to every application that embeds a node.
+ */
+final class JsonObject {
+    static final Object NULL = new Object();
 
-    JsonObject put(String name, JsonValue value) {
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    private final Map<String, Object> fields = new LinkedHashMap<>();
+
+    JsonObject put(String name, Object value) {
         fields.put(name, value);
         return this;
-    }
-
-    JsonObject put(String name, String text) {
-        return put(name, JsonValue.text(text));
-    }
-
-    JsonObject put(String name, long number) {
-        return put(name, JsonValue.number(number));
-    }
-
-    JsonObject put(String name, boolean value) {
-        return put(name, JsonValue.bool(value));
     }
 
     /** Adds the field unless the text is empty. */
@@ -49,7 +48,7 @@ final class JsonObject implements JsonValue {
     }
 
     /** Returns the value of an existing field. */
-    JsonValue value(String name) {
+    Object value(String name) {
         return Objects.requireNonNull(fields.get(name), name);
     }
 
@@ -61,13 +60,30 @@ final class JsonObject implements JsonValue {
         return fields.containsKey(name);
     }
 
-    @Override
-    public void writeTo(JsonGenerator json) throws IOException {
-        json.writeStartObject();
-        for (var field : fields.entrySet()) {
-            json.writeFieldName(field.getKey());
-            field.getValue().writeTo(json);
+    byte[] toBytes() {
+        var bytes = new ByteArrayOutputStream();
+        try (var json = FACTORY.createGenerator(bytes)) {
+            write(this, json);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("writing to memory failed", impossible);
         }
-        json.writeEndObject();
+        return bytes.toByteArray();
+    }
+
+    private static void write(Object value, JsonGenerator json) throws IOException {
+        if (value instanceof JsonObject object) {
+            json.writeStartObject();
+            for (var field : object.fields.entrySet()) {
+                json.writeFieldName(field.getKey());
+                write(field.getValue(), json);
+            }
+            json.writeEndObject();
+        } else if (value instanceof List<?> list) {
+            json.writeStartArray();
+            for (var element : list) write(element, json);
+            json.writeEndArray();
+        } else {
+            json.writeObject(value == NULL ? null : value);
+        }
     }
 }

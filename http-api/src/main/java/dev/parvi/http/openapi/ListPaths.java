@@ -31,7 +31,7 @@ final class ListPaths {
         var page = components.schema(type.name() + ".Entities", () -> page(type));
         var operation = OutcomePaths.operation(type, "_list_ids", "Entities of the type")
                 .put("description", description(type))
-                .put("parameters", JsonValue.list(parameters(type)))
+                .put("parameters", parameters(type))
                 .put(
                         "responses",
                         responses.with(
@@ -95,7 +95,7 @@ final class ListPaths {
 
     private static JsonObject choice(String name, String description, List<String> values) {
         return parameter(
-                name, description, new JsonObject().put("type", "string").put("enum", JsonValue.texts(values)));
+                name, description, new JsonObject().put("type", "string").put("enum", values));
     }
 
     private static JsonObject parameter(String name, String description, JsonObject schema) {
@@ -121,7 +121,7 @@ final class ListPaths {
                                 .put(
                                         "next",
                                         OutcomePaths.text("The `cursor` of the next page. Missing on the last page.")))
-                .put("required", JsonValue.texts(List.of("entities")));
+                .put("required", List.of("entities"));
     }
 
     private JsonObject entity(EntityType<?, ?> type) {
@@ -147,6 +147,6 @@ final class ListPaths {
         return new JsonObject()
                 .put("type", "object")
                 .put("properties", properties)
-                .put("required", JsonValue.texts(List.of("id", "revision")));
+                .put("required", List.of("id", "revision"));
     }
 }

@@ -72,10 +72,7 @@ public final class OpenApi {
         if (contract.isClosed())
             shared.object("securitySchemes")
                     .put(TOKEN, new JsonObject().put("type", "http").put("scheme", "bearer"));
-        var content = new JsonObject()
-                .put("paths", paths)
-                .put("tags", JsonValue.list(tags))
-                .put("components", shared);
+        var content = new JsonObject().put("paths", paths).put("tags", tags).put("components", shared);
         return new JsonObject()
                 .put("openapi", "3.1.0")
                 .put(
@@ -84,18 +81,18 @@ public final class OpenApi {
                                 .put("title", "Entities")
                                 .put("description", ABOUT)
                                 .put("version", digest(content.toBytes()).substring(0, VERSION_DIGITS)))
-                .put("servers", JsonValue.list(List.of(new JsonObject().put("url", "/"))))
+                .put("servers", List.of(new JsonObject().put("url", "/")))
                 // An empty list means that there is no authentication. A missing field could also mean that it is not
                 // described.
-                .put("security", JsonValue.list(contract.isClosed() ? List.of(bearer()) : List.of()))
-                .put("tags", JsonValue.list(tags))
+                .put("security", contract.isClosed() ? List.of(bearer()) : List.of())
+                .put("tags", tags)
                 .put("paths", paths)
                 .putIfAny("components", shared);
     }
 
     /** Returns the requirement of a token. */
     private static JsonObject bearer() {
-        return new JsonObject().put(TOKEN, JsonValue.list(List.of()));
+        return new JsonObject().put(TOKEN, List.of());
     }
 
     /** The version is a digest of the document, so it changes exactly when the document does. */
@@ -166,7 +163,7 @@ public final class OpenApi {
         var request = method.request().getDescriptorForType();
         var operation = operation(
                 type, method, id, isPostedElsewhere(type, method, call) && RequestParameters.needsBody(request));
-        operation.put("parameters", JsonValue.list(parameters.of(call, binding, namesIn(path))));
+        operation.put("parameters", parameters.of(call, binding, namesIn(path)));
         if (binding.hasBody()) operation.put("requestBody", bodies.ofRequest(binding));
         var caching = caching(type, method, call);
         var field = binding.responseField();
@@ -200,7 +197,7 @@ public final class OpenApi {
     private JsonObject operation(EntityType<?, ?> type, Method method, Call call, String id) {
         var request = method.request().getDescriptorForType();
         var operation = operation(type, method, id, call == Call.QUERY && RequestParameters.needsBody(request))
-                .put("parameters", JsonValue.list(parameters.of(call, request)));
+                .put("parameters", parameters.of(call, request));
         if (call != Call.QUERY) operation.put("requestBody", bodies.ofRequest(request));
         return operation.put(
                 "responses", responses.of(call, method.reply().getDescriptorForType(), caching(type, method, call)));
@@ -214,10 +211,10 @@ public final class OpenApi {
         // The rule "true" permits callers without a token.
         if (contract.isClosed()
                 && rpc.getOptions().getExtension(OptionsProto.allow).strip().equals("true"))
-            operation.put("security", JsonValue.list(List.of()));
+            operation.put("security", List.of());
         return operation
                 .put("operationId", id)
-                .put("tags", JsonValue.texts(List.of(type.name())))
+                .put("tags", List.of(type.name()))
                 .put("summary", summary.isEmpty() ? method.name() : summary)
                 .putIfAny("description", description(rpc.getFullName(), isMore))
                 .putIf(
@@ -229,7 +226,7 @@ public final class OpenApi {
     private JsonObject deletion(EntityType<?, ?> type, Method deletion) {
         return new JsonObject()
                 .put("operationId", type.name() + "_delete_entity")
-                .put("tags", JsonValue.texts(List.of(type.name())))
+                .put("tags", List.of(type.name()))
                 .put("summary", "Deletes the entity permanently")
                 .put(
                         "description",
@@ -237,8 +234,7 @@ public final class OpenApi {
                                 + " rejected with the problem `deleted`; the id cannot be used again.")
                 .put(
                         "parameters",
-                        JsonValue.list(
-                                parameters.of(Call.DELETION, deletion.request().getDescriptorForType())))
+                        parameters.of(Call.DELETION, deletion.request().getDescriptorForType()))
                 .put("responses", responses.ofDeletion());
     }
 

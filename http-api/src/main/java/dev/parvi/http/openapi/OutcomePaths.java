@@ -30,7 +30,7 @@ final class OutcomePaths {
                         "description",
                         "The store contains the outcome of every acknowledged command with events, as long as"
                                 + " its events are stored. A rejected command stores nothing. A command that is not found may still be in progress.")
-                .put("parameters", JsonValue.list(parameters.ofOutcome()))
+                .put("parameters", parameters.ofOutcome())
                 .put(
                         "responses",
                         responses.with(
@@ -43,7 +43,7 @@ final class OutcomePaths {
     static JsonObject operation(EntityType<?, ?> type, String id, String summary) {
         return new JsonObject()
                 .put("operationId", type.name() + id)
-                .put("tags", JsonValue.texts(List.of(type.name())))
+                .put("tags", List.of(type.name()))
                 .put("summary", summary);
     }
 
@@ -78,11 +78,11 @@ final class OutcomePaths {
         return new JsonObject()
                 .put("type", "object")
                 .put("properties", properties)
-                .put("required", JsonValue.texts(List.of("outcome", "revision", "method", "time")));
+                .put("required", List.of("outcome", "revision", "method", "time"));
     }
 
     static JsonObject eitherOf(List<JsonObject> replies) {
-        return replies.size() == 1 ? replies.get(0) : new JsonObject().put("anyOf", JsonValue.list(replies));
+        return replies.size() == 1 ? replies.get(0) : new JsonObject().put("anyOf", replies);
     }
 
     private JsonObject reply(Descriptor message) {

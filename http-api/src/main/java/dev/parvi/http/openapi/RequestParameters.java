@@ -203,11 +203,8 @@ final class RequestParameters {
                         new JsonObject()
                                 .put("type", "number")
                                 .put("exclusiveMinimum", 0)
-                                .put(
-                                        "maximum",
-                                        JsonValue.fraction(
-                                                contract.requestTimeoutMax().toMillis() / 1000.0))
-                                .put("default", JsonValue.fraction(usual)));
+                                .put("maximum", contract.requestTimeoutMax().toMillis() / 1000.0)
+                                .put("default", usual));
     }
 
     private JsonObject header(String name, String description, UnaryOperator<JsonObject> bounds) {

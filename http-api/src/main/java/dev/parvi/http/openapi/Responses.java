@@ -103,7 +103,7 @@ final class Responses {
         return header(
                 "Cache-Control.of-a-query",
                 "no-store if the reply depends on the time or the caller, so that it can change at the same revision.",
-                text().put("enum", JsonValue.texts(values)));
+                text().put("enum", values));
     }
 
     private JsonObject caching(String value) {
@@ -182,9 +182,7 @@ final class Responses {
                         .put("type", "object")
                         .put("description", "An error as defined by RFC 9457.")
                         .put("properties", properties())
-                        .put(
-                                "required",
-                                JsonValue.texts(List.of("type", "title", "status", "code", "detail", "retryable"))));
+                        .put("required", List.of("type", "title", "status", "code", "detail", "retryable")));
     }
 
     private JsonObject properties() {
@@ -203,7 +201,7 @@ final class Responses {
                                         "rule",
                                         text().put("description", "The id of the violated protovalidate rule, if any."))
                                 .put("message", text()))
-                .put("required", JsonValue.texts(List.of("field", "message")));
+                .put("required", List.of("field", "message"));
         return new JsonObject()
                 .put("type", text().put("description", "The code as a URI, which is an identifier and not a link."))
                 .put("title", text())
@@ -211,7 +209,7 @@ final class Responses {
                 .put(
                         "code",
                         text().put("description", "The error code for programs.")
-                                .put("enum", JsonValue.texts(codes)))
+                                .put("enum", codes))
                 .put("detail", text().put("description", "What is wrong with this request."))
                 .put(
                         "fields",

@@ -29,15 +29,13 @@ final class Scalars {
 
     /** JSON has no numbers for NaN and the infinities, so they are strings. */
     private static JsonObject floating() {
-        return new JsonObject()
-                .put("type", JsonValue.texts(List.of("number", "string")))
-                .put("pattern", "^(NaN|-?Infinity)$");
+        return new JsonObject().put("type", List.of("number", "string")).put("pattern", "^(NaN|-?Infinity)$");
     }
 
     /** Returns the schema of map keys, which are strings in JSON. */
     static JsonObject keySchema(FieldDescriptor key) {
         return switch (key.getType()) {
-            case BOOL -> new JsonObject().put("enum", JsonValue.texts(List.of("true", "false")));
+            case BOOL -> new JsonObject().put("enum", List.of("true", "false"));
             case UINT32, FIXED32, UINT64, FIXED64 -> new JsonObject().put("pattern", "^[0-9]+$");
             case STRING -> new JsonObject();
             default -> new JsonObject().put("pattern", "^-?[0-9]+$");
@@ -53,24 +51,24 @@ final class Scalars {
     }
 
     /** Returns an example value. {@code example} is the example from the field's comment, or empty. */
-    static JsonValue example(FieldDescriptor field, String example) {
+    static Object example(FieldDescriptor field, String example) {
         return switch (field.getType()) {
-            case INT32, SINT32, SFIXED32, UINT32, FIXED32 -> JsonValue.number(1);
-            case INT64, SINT64, SFIXED64, UINT64, FIXED64 -> JsonValue.text("1");
-            case DOUBLE, FLOAT -> JsonValue.fraction(1.5);
-            case BOOL -> JsonValue.bool(true);
-            case STRING -> JsonValue.text(example.isEmpty() ? field.getName().replace('_', '-') : example);
-            case BYTES -> JsonValue.text("AQID");
+            case INT32, SINT32, SFIXED32, UINT32, FIXED32 -> 1;
+            case INT64, SINT64, SFIXED64, UINT64, FIXED64 -> "1";
+            case DOUBLE, FLOAT -> 1.5;
+            case BOOL -> true;
+            case STRING -> example.isEmpty() ? field.getName().replace('_', '-') : example;
+            case BYTES -> "AQID";
             case ENUM -> example(field.getEnumType().getValues());
             case MESSAGE, GROUP -> throw new IllegalArgumentException(field.getFullName() + " is not a scalar");
         };
     }
 
     /** Returns the second value, because the first one usually means "unspecified". */
-    private static JsonValue example(List<EnumValueDescriptor> values) {
+    private static Object example(List<EnumValueDescriptor> values) {
         var type = values.get(0).getType();
-        if (Schemas.isNull(type)) return JsonValue.nothing();
-        return JsonValue.text(values.get(Math.min(1, values.size() - 1)).getName());
+        if (Schemas.isNull(type)) return JsonObject.NULL;
+        return values.get(Math.min(1, values.size() - 1)).getName();
     }
 
     private static JsonObject type(String name) {

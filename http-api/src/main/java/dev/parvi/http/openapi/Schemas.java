@@ -86,7 +86,7 @@ final class Schemas {
         return components.schema(field.getFullName() + "-alone", () -> {
             if (!field.hasPresence()) return of(field);
             var absent = new JsonObject().put("type", "null");
-            return new JsonObject().put("anyOf", JsonValue.list(List.of(of(field), absent)));
+            return new JsonObject().put("anyOf", List.of(of(field), absent));
         });
     }
 
@@ -168,7 +168,7 @@ final class Schemas {
                 .putIfAny("description", join(comments.of(message.getFullName()), describeRules(message)))
                 .putIfAny("properties", properties);
         var names = required.toList();
-        if (!names.isEmpty()) schema.put("required", JsonValue.texts(names));
+        if (!names.isEmpty()) schema.put("required", names);
         return schema.putIfAny("dependentSchemas", exclusions(message))
                 .putIf("deprecated", message.getOptions().getDeprecated());
     }
@@ -199,7 +199,7 @@ final class Schemas {
                 var later = cases.subList(i + 1, cases.size()).stream()
                         .map(FieldDescriptor::getJsonName)
                         .toList();
-                var none = new JsonObject().put("not", new JsonObject().put("enum", JsonValue.texts(later)));
+                var none = new JsonObject().put("not", new JsonObject().put("enum", later));
                 exclusions.put(cases.get(i).getJsonName(), new JsonObject().put("propertyNames", none));
             }
         }
@@ -231,7 +231,7 @@ final class Schemas {
         return new JsonObject()
                 .put("type", "string")
                 .putIfAny("description", description.toString())
-                .put("enum", JsonValue.texts(names))
+                .put("enum", names)
                 .putIf("deprecated", type.getOptions().getDeprecated());
     }
 

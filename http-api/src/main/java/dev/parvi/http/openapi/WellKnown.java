@@ -11,19 +11,17 @@ import java.util.function.Supplier;
 final class WellKnown {
     private static final Map<String, Form> FORMS = Map.of(
             "google.protobuf.Timestamp",
-            new Form(() -> text().put("format", "date-time"), JsonValue.text("2026-01-02T03:04:05Z")),
+            new Form(() -> text().put("format", "date-time"), "2026-01-02T03:04:05Z"),
             "google.protobuf.Duration",
-            new Form(() -> text().put("pattern", "^-?[0-9]+(\\.[0-9]{1,9})?s$"), JsonValue.text("1.500s")),
+            new Form(() -> text().put("pattern", "^-?[0-9]+(\\.[0-9]{1,9})?s$"), "1.500s"),
             "google.protobuf.FieldMask",
-            new Form(WellKnown::text, JsonValue.text("name")),
+            new Form(WellKnown::text, "name"),
             "google.protobuf.Struct",
             new Form(() -> new JsonObject().put("type", "object"), new JsonObject().put("name", "value")),
             "google.protobuf.Value",
-            new Form(() -> new JsonObject().put("description", "Any JSON."), JsonValue.text("value")),
+            new Form(() -> new JsonObject().put("description", "Any JSON."), "value"),
             "google.protobuf.ListValue",
-            new Form(
-                    () -> new JsonObject().put("type", "array").put("items", new JsonObject()),
-                    JsonValue.texts(List.of("value"))),
+            new Form(() -> new JsonObject().put("type", "array").put("items", new JsonObject()), List.of("value")),
             "google.protobuf.Any",
             new Form(WellKnown::any, new JsonObject()));
 
@@ -49,7 +47,7 @@ final class WellKnown {
                 : form(message).schema.get();
     }
 
-    static JsonValue example(Descriptor message) {
+    static Object example(Descriptor message) {
         return isWrapper(message) ? Scalars.example(wrapped(message), "") : form(message).example;
     }
 
@@ -77,8 +75,8 @@ final class WellKnown {
         return new JsonObject()
                 .put("type", "object")
                 .put("properties", new JsonObject().put("@type", text()))
-                .put("required", JsonValue.texts(List.of("@type")));
+                .put("required", List.of("@type"));
     }
 
-    private record Form(Supplier<JsonObject> schema, JsonValue example) {}
+    private record Form(Supplier<JsonObject> schema, Object example) {}
 }
