@@ -1,6 +1,7 @@
 package dev.parvi.persistence.cassandra;
 
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore.Slices;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -94,7 +95,7 @@ final class Announcements {
     private static OutcomeUnknown unconfirmed(Stored stored, @Nullable Throwable failure) {
         var message = stored.entity + " is stored from revision " + stored.revision
                 + " on, but Cassandra has not confirmed that the change feed will deliver it";
-        return failure == null ? new OutcomeUnknown(message) : new OutcomeUnknown(message, Requests.unwrap(failure));
+        return failure == null ? new OutcomeUnknown(message) : new OutcomeUnknown(message, Failures.cause(failure));
     }
 
     private record Stored(String entity, long revision, long bucket) {}

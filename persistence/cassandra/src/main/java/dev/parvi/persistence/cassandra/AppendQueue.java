@@ -2,6 +2,7 @@ package dev.parvi.persistence.cassandra;
 
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendLimits;
 import dev.parvi.persistence.EventLog.AppendResult;
@@ -164,7 +165,7 @@ final class AppendQueue {
         void fail(Throwable failure) {
             leave(sizeBytes);
             counters.onFailed(1);
-            answer.completeExceptionally(Requests.unwrap(failure));
+            answer.completeExceptionally(Failures.cause(failure));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.parvi.persistence.cassandra;
 
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
@@ -71,7 +72,7 @@ final class CassandraAppends {
                                 ? execute(append, tries + 1, onDoubt)
                                 : CompletableFuture.<AppendResult>failedFuture(
                                         new NotServing("other nodes write to " + append.entity() + " continuously"));
-                    var cause = Requests.unwrap(failure);
+                    var cause = Failures.cause(failure);
                     if (cause instanceof Uncertain) {
                         onDoubt.run();
                         return resolve(append, cause, System.nanoTime(), 0);
@@ -154,8 +155,8 @@ final class CassandraAppends {
     }
 
     private static Throwable unwrap(Throwable failure) {
-        var cause = Requests.unwrap(failure);
-        return cause instanceof Uncertain uncertain ? Requests.unwrap(uncertain.cause) : cause;
+        var cause = Failures.cause(failure);
+        return cause instanceof Uncertain uncertain ? Failures.cause(uncertain.cause) : cause;
     }
 
     /** Appends after this tail, which this store has recovered. */
@@ -240,7 +241,7 @@ final class CassandraAppends {
      */
     private static <T> CompletableFuture<T> inDoubt(CompletableFuture<T> written) {
         return written.exceptionallyCompose(failure -> {
-            var cause = Requests.unwrap(failure);
+            var cause = Failures.cause(failure);
             return CompletableFuture.failedFuture(
                     RequestFailure.of(cause) == RequestFailure.UNCERTAIN ? new Uncertain(cause) : cause);
         });

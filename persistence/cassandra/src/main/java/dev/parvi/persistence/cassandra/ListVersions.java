@@ -2,6 +2,7 @@ package dev.parvi.persistence.cassandra;
 
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.util.BoundedMaps;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore.StoredEvent;
@@ -98,7 +99,7 @@ final class ListVersions {
     /** Returns the writer of an event, or an empty result if the event was deleted or is damaged. */
     CompletableFuture<Optional<String>> writer(String entity, long revision) {
         return storedWriter(entity, revision)
-                .exceptionallyCompose(failure -> Requests.unwrap(failure) instanceof DamagedRecord
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof DamagedRecord
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(failure));
     }

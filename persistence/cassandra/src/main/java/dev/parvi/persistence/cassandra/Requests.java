@@ -16,6 +16,7 @@ import com.datastax.oss.driver.api.core.servererrors.ReadFailureException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore.LostCursor;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -135,13 +135,13 @@ final class Requests implements AutoCloseable {
                 (rows, failure) -> {
                     note(failure);
                     if (failure == null) answer.complete(rows);
-                    else answer.completeExceptionally(unwrap(failure));
+                    else answer.completeExceptionally(Failures.cause(failure));
                 },
                 Runnable::run);
         return answer;
     }
 
-    /** Rejects new requests, and closes the connections. */
+    /** Refuses new requests, and closes the connections. */
     @Override
     public void close() {
         isClosed = true;
@@ -164,23 +164,18 @@ final class Requests implements AutoCloseable {
                 () -> {}, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run));
     }
 
-    static Throwable unwrap(Throwable failure) {
-        var cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
-    }
-
     private void note(@Nullable Throwable failure) {
         // Replicas report a failed read at once, for example if they would have to skip too many deleted rows.
         var isAnswer = failure == null
-                || RequestFailure.isAnswer(unwrap(failure))
-                || unwrap(failure) instanceof ReadFailureException;
+                || RequestFailure.isAnswer(Failures.cause(failure))
+                || Failures.cause(failure) instanceof ReadFailureException;
         if (isAnswer) breaker.onAnswer();
         else breaker.onNoResponse(System.nanoTime());
     }
 
     /**
-     * Rejects requests while the cluster does not respond, so that no requests pile up. Only missing responses count as failures: a
-     * rejection is a response. An open circuit breaker permits one request after each pause, and the first response closes it (Nygard,
+     * Refuses requests while the cluster does not respond, so that no requests pile up. Only missing responses count as failures: a
+     * refusal is a response. An open circuit breaker permits one request after each pause, and the first response closes it (Nygard,
      * <i>Release It!</i>, "Circuit Breaker").
      */
     static final class Breaker {
@@ -258,7 +253,7 @@ final class Requests implements AutoCloseable {
                 }
                 if (next != null && !isRefused) start(next);
                 if (failure == null) answer.complete(found);
-                else answer.completeExceptionally(unwrap(failure));
+                else answer.completeExceptionally(Failures.cause(failure));
                 if (next != null && isRefused) startSoon(next);
             });
         }
@@ -289,7 +284,7 @@ final class Requests implements AutoCloseable {
         UNCERTAIN;
 
         /**
-         * Classifies a failure. Only requests that were rejected before a proposal are certain not to be executed: there was no free
+         * Classifies a failure. Only requests that were refused before a proposal are certain not to be executed: there was no free
          * connection, the statement was invalid, too few replicas were available (Paxos v2 checks that before it proposes), or the node was
          * still joining. All other failures are uncertain.
          */
@@ -304,7 +299,7 @@ final class Requests implements AutoCloseable {
             return isRefusal(failure) ? NOTHING_DONE : UNCERTAIN;
         }
 
-        /** Returns whether the cluster has responded at all. A rejection is a response. */
+        /** Returns whether the cluster has responded at all. A refusal is a response. */
         static boolean isAnswer(Throwable failure) {
             return failure instanceof QueryValidationException;
         }
@@ -319,7 +314,7 @@ final class Requests implements AutoCloseable {
          * have stored nothing.
          */
         static RuntimeException toContract(Throwable failure) {
-            var cause = Requests.unwrap(failure);
+            var cause = Failures.cause(failure);
             if (cause instanceof NotServing notServing) return notServing;
             if (cause instanceof OutcomeUnknown unknown) return unknown;
             if (cause instanceof DamagedRecord damaged) return damaged;

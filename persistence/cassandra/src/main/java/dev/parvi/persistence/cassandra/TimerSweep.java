@@ -1,6 +1,7 @@
 package dev.parvi.persistence.cassandra;
 
 import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.TaskFailure;
 import java.time.Duration;
@@ -44,7 +45,7 @@ final class TimerSweep {
                         return found.isEmpty() ? first(reader, next, end) : CompletableFuture.completedFuture(found);
                     }
                     task.onFailure(new TaskFailure(
-                            "overlooked scheduled commands cannot be searched for: " + Requests.unwrap(failure)));
+                            "overlooked scheduled commands cannot be searched for: " + Failures.cause(failure)));
                     return pause().thenCompose(over -> first(reader, from, end));
                 })
                 .thenCompose(found -> found);

@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
 import com.google.protobuf.ByteString;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventLog.Appended;
@@ -122,7 +123,7 @@ final class Timers implements TimerStore {
         return requests.send(cql.findTimes(owner, from, untilMillis, max))
                 .thenCompose(page -> due(owner, page, max, new ArrayList<>()))
                 .exceptionallyCompose(failure -> {
-                    var cause = Requests.unwrap(failure);
+                    var cause = Failures.cause(failure);
                     var isLate = cause instanceof ReadTimeoutException || cause instanceof DriverTimeoutException;
                     return isLate && untilMillis - from.millis() >= SPLIT_MILLIS_MIN
                             ? dueInHalves(owner, from, untilMillis, max)

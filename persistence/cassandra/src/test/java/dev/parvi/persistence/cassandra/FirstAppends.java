@@ -3,6 +3,7 @@ package dev.parvi.persistence.cassandra;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreClient;
@@ -109,7 +110,7 @@ final class FirstAppends extends Thread {
         }
 
         private void onAnswer(@Nullable AppendResult result, @Nullable Throwable cause) {
-            failure = cause == null ? null : Requests.unwrap(cause);
+            failure = cause == null ? null : Failures.cause(cause);
             answered.complete(Duration.ofNanos(System.nanoTime() - at));
         }
 

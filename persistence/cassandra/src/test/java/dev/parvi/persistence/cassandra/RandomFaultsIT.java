@@ -10,6 +10,7 @@ import com.datastax.oss.driver.api.core.DriverTimeoutException;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
@@ -106,7 +107,7 @@ final class RandomFaultsIT {
                                     return Math.max(known, fenced.headRevision());
                                 });
             } catch (CompletionException failure) {
-                if (Requests.unwrap(failure) instanceof NotServing) refused.add(event);
+                if (Failures.cause(failure) instanceof NotServing) refused.add(event);
             }
             if (ThreadLocalRandom.current().nextInt(5) == 0) pause(50);
         }

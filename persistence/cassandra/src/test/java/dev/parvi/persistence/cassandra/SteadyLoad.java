@@ -2,6 +2,7 @@ package dev.parvi.persistence.cassandra;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreClient;
 import java.util.ArrayList;
@@ -96,7 +97,7 @@ final class SteadyLoad {
                     append(entities.get(n));
                 } catch (CompletionException failure) {
                     isLost = true;
-                    note(Requests.unwrap(failure));
+                    note(Failures.cause(failure));
                 } catch (InterruptedException | AssertionError broken) {
                     note(broken);
                     return;
