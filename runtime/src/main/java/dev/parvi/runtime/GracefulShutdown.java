@@ -1,8 +1,11 @@
 package dev.parvi.runtime;
 
+import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.management.ClientAccess;
+import dev.parvi.runtime.management.NodeComponents;
+import dev.parvi.runtime.membership.NodeMembership;
 import dev.parvi.sharding.ShardedEntities;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -29,30 +32,16 @@ final class GracefulShutdown {
     private final Readiness readiness;
     private final ShardedEntities entities;
     private final ClientAccess clients;
-    private final Supplier<CompletableFuture<Void>> leaveStore;
+    private final NodeMembership inStore;
     private volatile boolean hasBegun;
 
-    GracefulShutdown(
-            ActorSystem system,
-            NodeSettings settings,
-            Readiness readiness,
-            ShardedEntities entities,
-            ClientAccess clients,
-            Supplier<CompletableFuture<Void>> leaveStore) {
-        this.leaveStore = leaveStore;
-        this.system = system;
-        this.settings = settings;
+    GracefulShutdown(NodeComponents node, Readiness readiness) {
+        this.system = node.system();
+        this.settings = node.settings();
         this.readiness = readiness;
-        this.entities = entities;
-        this.clients = clients;
-    }
-
-    /**
-     * Returns whether the first phase has begun. An actor system that ends without this phase has crashed, and the other nodes must detect
-     * this as if its process had ended.
-     */
-    boolean hasBegun() {
-        return hasBegun;
+        this.entities = node.entities();
+        this.clients = node.clients();
+        this.inStore = node.inStore();
     }
 
     void addPhases() {
@@ -65,7 +54,7 @@ final class GracefulShutdown {
         // Until the coordinator on this node moves too,
         // it answers requests for the location of shards that have just left.
         add("shards-settle", "let-shards-settle", () -> after(isAlone() ? Duration.ZERO : SHARDS_SETTLE));
-        add("shards-settle", "leave-store", () -> leaveStore.get().thenApply(left -> Done.done()));
+        add("shards-settle", "leave-store", () -> inStore.leave().thenApply(left -> Done.done()));
     }
 
     /** Stops the consumers before the node stops serving their commands. */
@@ -74,6 +63,16 @@ final class GracefulShutdown {
                 CoordinatedShutdown.PhaseBeforeServiceUnbind(),
                 "stop-consumers",
                 () -> consumers.get().thenApply(ended -> Done.done()));
+    }
+
+    /**
+     * Gives up the node's memberships after the end of its actor system. A system that ends without the first phase has crashed, and the
+     * other nodes must detect this as if its process had ended.
+     */
+    void release(MemberDirectory.Membership inFolder) {
+        if (hasBegun) inFolder.close();
+        else inFolder.abandon();
+        inStore.close();
     }
 
     private void add(String phase, String task, Supplier<CompletionStage<Done>> action) {

@@ -75,7 +75,7 @@ public final class Node implements AutoCloseable {
      */
     public static String openApi(Config config, List<Entity<?, ?>> entities) {
         return HttpApiServer.openApi(
-                NodeStarter.types(entities), NodeSettings.reading(() -> HttpSettings.from(config)));
+                ServedCode.typesOf(entities), NodeSettings.reading(() -> HttpSettings.from(config)));
     }
 
     /** Waits until entities respond. Throws {@link StartFailure} if this takes longer than {@code give-up-after}. */

@@ -2,8 +2,10 @@ package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.metrics.ConsumerMetrics;
+import dev.parvi.protobuf.ConsumersView;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.cluster.Cluster;
 
@@ -23,23 +25,23 @@ public final class ConsumerLag {
     }
 
     /** Starts the updates, which continue until the result is closed. */
-    public static PeriodicTask start(Cluster cluster, ConsumerAdmin consumers) {
+    public static PeriodicTask start(Cluster cluster, ConsumerAdmin consumers, LongSupplier clockMillis) {
         var lag = new ConsumerLag(cluster, consumers);
-        return PeriodicTask.every(INTERVAL, "consumer-lag", lag::update);
+        return PeriodicTask.every(INTERVAL, "consumer-lag", () -> lag.update(clockMillis));
     }
 
-    private void update() {
-        if (!isOldest()) {
-            consumers.names().forEach(ConsumerMetrics::hideLag);
-            return;
-        }
-        for (var consumer : consumers.view().getConsumersList())
+    private void update(LongSupplier clockMillis) {
+        if (isOldest()) show(consumers.view(), clockMillis.getAsLong());
+        else consumers.names().forEach(ConsumerMetrics::hideLag);
+    }
+
+    /** The time must be read after the view, because a later event in it would have a negative lag. */
+    private static void show(ConsumersView view, long nowMillis) {
+        for (var consumer : view.getConsumersList())
             if (!consumer.getName().startsWith("."))
                 ConsumerMetrics.showLag(
                         consumer.getName(),
-                        consumer.hasWaitingSince()
-                                ? System.currentTimeMillis() - Timestamps.toMillis(consumer.getWaitingSince())
-                                : 0);
+                        consumer.hasWaitingSince() ? nowMillis - Timestamps.toMillis(consumer.getWaitingSince()) : 0);
     }
 
     private boolean isOldest() {

@@ -1,0 +1,73 @@
+package dev.parvi.runtime;
+
+import dev.parvi.entity.Entity;
+import dev.parvi.http.signin.SignIn;
+import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.protobuf.NodeName;
+import dev.parvi.runtime.config.Build;
+import dev.parvi.runtime.config.Hosting;
+import dev.parvi.runtime.config.Ports;
+import dev.parvi.runtime.console.Console;
+import dev.parvi.runtime.console.ConsoleSettings;
+import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.runtime.health.Liveness;
+import dev.parvi.runtime.health.Readiness;
+import dev.parvi.runtime.management.ConsumerRoutes;
+import dev.parvi.runtime.management.ExplainRoutes;
+import dev.parvi.runtime.management.HistoryRoutes;
+import dev.parvi.runtime.management.ManagementRoutes;
+import dev.parvi.runtime.management.ManagementServer;
+import dev.parvi.runtime.management.NodeComponents;
+import java.net.URI;
+import java.util.List;
+import org.apache.pekko.cluster.Cluster;
+
+/** Opens the management port, and assembles its routes as soon as the components of the node exist. */
+final class ManagementPort {
+    private ManagementPort() {}
+
+    /** Binds the port. If the node may wait for its store, health checks are answered from now on. */
+    static ManagementServer open(AllSettings all, Hosting hosting, SignIn signIn, NodeTermination termination) {
+        if (!hosting.isEmbedded()) ManagementServer.limitSlowClients();
+        var server = ManagementRoutes.bind(all.node(), signIn);
+        termination.thenRun(server::close);
+        if (hosting.servesOperators() && !all.persistence().giveUpAfter().isZero())
+            ManagementRoutes.answerWithoutStore(server);
+        return server;
+    }
+
+    static void serve(
+            NodeComponents node,
+            List<Entity<?, ?>> entities,
+            ConsumerAdmin positions,
+            Readiness readiness,
+            Liveness liveness,
+            ConsoleSettings console) {
+        var server = node.management();
+        new ManagementRoutes(node, readiness, liveness).addTo(server);
+        var explainer = node.entities()
+                .explainer(NodeName.newBuilder()
+                        .setName(node.settings().name())
+                        .setAddress(Cluster.get(node.system())
+                                .selfMember()
+                                .address()
+                                .toString())
+                        .setManagement(node.managementUrlForNodes())
+                        .build());
+        if (node.hosting().servesOperators()) {
+            var snapshots = EventStoreExtension.of(node.system()).snapshots();
+            new ExplainRoutes(node, explainer, snapshots, positions).addTo(server);
+            new HistoryRoutes(entities, node.store(), snapshots).addTo(server);
+            new ConsumerRoutes(positions).addTo(server);
+            console(node, console).addTo(server);
+        }
+        server.start();
+    }
+
+    private static Console console(NodeComponents node, ConsoleSettings settings) {
+        var port = node.clients().port();
+        if (port == null) return new Console(settings, Build.version());
+        var clientUrl = URI.create(Ports.url(port.tls().scheme(), port.address(), "127.0.0.1"));
+        return new Console(settings, Build.version(), clientUrl, port.tls());
+    }
+}

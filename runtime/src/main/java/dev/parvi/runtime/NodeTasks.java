@@ -1,0 +1,97 @@
+package dev.parvi.runtime;
+
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.metrics.TaskMetrics;
+import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.runtime.cluster.MemberDirectory;
+import dev.parvi.runtime.cluster.StoreOwnership;
+import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.runtime.consumers.ConsumerLag;
+import dev.parvi.runtime.consumers.Consumers;
+import dev.parvi.runtime.health.Readiness;
+import dev.parvi.runtime.history.ClientWithLists;
+import dev.parvi.runtime.management.NodeComponents;
+import dev.parvi.runtime.watch.LocalNodes;
+import dev.parvi.runtime.watch.ProcessCrashDetector;
+import dev.parvi.runtime.watch.StaleLockBreaker;
+import dev.parvi.runtime.watch.TcpFailureDetector;
+import dev.parvi.tasks.BackgroundTask;
+import dev.parvi.tasks.PeriodicTask;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.pekko.cluster.Cluster;
+
+/** Starts the background work of a node, and stops it at the node's end. */
+final class NodeTasks {
+    /** Counting sends a request to every shard, so it must be infrequent. */
+    private static final Duration COUNT_INTERVAL = Duration.ofSeconds(10);
+
+    private static final Duration TASKS_INTERVAL = Duration.ofSeconds(2);
+
+    private final NodeComponents node;
+    private final Cluster cluster;
+    private final MemberDirectory directory;
+    private final NodeTermination termination;
+
+    NodeTasks(NodeComponents node, MemberDirectory directory, NodeTermination termination) {
+        this.node = node;
+        this.cluster = Cluster.get(node.system());
+        this.directory = directory;
+        this.termination = termination;
+    }
+
+    /** Runs the work as soon as the node is a member of a cluster, and repeats it after a failure, which Pekko would only log. */
+    void whenUp(String name, BackgroundTask.Work start) {
+        cluster.registerOnMemberUp(() -> termination.thenRun(PeriodicTask.untilDone(name, start)::close));
+    }
+
+    /** Like {@link #whenUp}, but also waits for the roster. Before that, this node may belong to a second cluster, and must not write. */
+    void whenAdmitted(String name, BackgroundTask.Work start) {
+        var unused = node.inStore().admitted().thenRun(() -> whenUp(name, start));
+    }
+
+    void watchOtherMachines() {
+        termination.thenRun(
+                TcpFailureDetector.start(node.system(), node.settings().outboundHost())::close);
+    }
+
+    void watchThisMachine() {
+        var system = node.system();
+        termination.thenRun(ProcessCrashDetector.start(() -> LocalNodes.takeCrashed(directory), system)::close);
+        Supplier<Duration> stalled = () -> node.store().stats().stalled();
+        termination.thenRun(StaleLockBreaker.start(stalled, () -> LocalNodes.neighbours(directory), system)::close);
+    }
+
+    void updateMetrics(Readiness readiness, ConsumerAdmin positions) {
+        var entities = node.entities();
+        termination.thenRun(
+                NodeMetricsUpdater.start(cluster, readiness, entities, node.store(), node.clients())::close);
+        termination.thenRun(PeriodicTask.every(COUNT_INTERVAL, "shard-counter", entities::countShards)::close);
+        termination.thenRun(PeriodicTask.every(TASKS_INTERVAL, "task-metrics", new TaskMetrics()::update)::close);
+        termination.thenRun(ConsumerLag.start(cluster, positions, System::currentTimeMillis)::close);
+    }
+
+    /** Starts the connectors, and then the consumers. */
+    void consume(ServedCode code, List<EventConsumer<?>> consumers, int idBytesMax, GracefulShutdown shutdown) {
+        var client = new ClientWithLists(node.entities(), node.store());
+        var connectors = code.connectors();
+        connectors.start(client, StoreOwnership.name(node.settings(), directory));
+        var journal = EventStoreExtension.of(node.system());
+        Supplier<CompletableFuture<Void>> stopConsumers = consumers.isEmpty()
+                ? () -> CompletableFuture.completedFuture(null)
+                : Consumers.start(cluster, consumers, journal, client, code.entities(), idBytesMax)::stop;
+        shutdown.stopFirst(() -> connectors.stop(stopConsumers.get()));
+        // They must also stop after a crash of the actor system, and before their instances are closed.
+        termination.thenRun(() -> connectors.stop(stopConsumers.get()).join());
+    }
+
+    void buildIndexes(List<Entity<?, ?>> entities) {
+        node.store().lists().ifPresent(lists -> {
+            var snapshots = EventStoreExtension.of(node.system()).snapshots();
+            termination.thenRun(IndexBuilder.start(cluster, node.store(), lists, entities, snapshots)::close);
+        });
+    }
+}

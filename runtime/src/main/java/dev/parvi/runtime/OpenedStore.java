@@ -1,0 +1,41 @@
+package dev.parvi.runtime;
+
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.persistence.UnusableStore;
+import dev.parvi.persistence.schema.StoredIndexes;
+import dev.parvi.runtime.cluster.MemberDirectory;
+import dev.parvi.runtime.cluster.StoreOwnership;
+import dev.parvi.runtime.code.StoredSchemas;
+import dev.parvi.runtime.config.NodeSettings;
+import dev.parvi.runtime.config.StartFailure;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.ActorSystem;
+
+/**
+ * A store that belongs to the node's cluster and fits its code.
+ *
+ * @param unservedTypes as in {@link dev.parvi.runtime.management.NodeComponents}
+ */
+record OpenedStore(EventStore store, Map<String, String> unservedTypes, boolean hasIndexes) {
+    /** Opens and checks the store, and declares the indexes. Throws {@link StartFailure} if the node cannot use it. */
+    static OpenedStore open(ActorSystem system, AllSettings all, MemberDirectory directory, ServedCode code) {
+        var timeout = all.persistence().giveUpAfter();
+        var store = orRefuseStart(() -> EventStoreExtension.of(system).store());
+        StoreOwnership.require(store, all.node(), directory, timeout);
+        var unserved =
+                StoredSchemas.require(store, code.types(), code.consumers(), code.connectors(), all.node(), timeout);
+        var hasIndexes =
+                orRefuseStart(() -> store.lists().isPresent() && StoredIndexes.declare(store, code.entities()));
+        return new OpenedStore(store, unserved, hasIndexes);
+    }
+
+    private static <T> T orRefuseStart(Supplier<T> access) {
+        try {
+            return access.get();
+        } catch (UnusableStore e) {
+            throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(e.getMessage()));
+        }
+    }
+}

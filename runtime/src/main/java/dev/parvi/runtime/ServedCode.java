@@ -1,0 +1,53 @@
+package dev.parvi.runtime;
+
+import com.typesafe.config.Config;
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.http.HttpSettings;
+import dev.parvi.runtime.code.Connectors;
+import dev.parvi.runtime.code.UserCode;
+import dev.parvi.runtime.config.NodeSettings;
+import dev.parvi.runtime.consumers.Consumers;
+import dev.parvi.runtime.health.Probe;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The code that a node runs for its user.
+ *
+ * @param consumers those of the user and those of the connectors
+ */
+record ServedCode(List<Entity<?, ?>> entities, Connectors connectors, List<EventConsumer<?>> consumers) {
+    static ServedCode of(UserCode code, Config config, HttpSettings http) {
+        var connectors = Connectors.of(config, http, code);
+        return new ServedCode(
+                code.entities(), connectors, NodeSettings.reading(() -> connectors.with(code.consumers())));
+    }
+
+    static List<EntityType<?, ?>> typesOf(List<Entity<?, ?>> entities) {
+        return entities.stream().<EntityType<?, ?>>map(Entity::type).toList();
+    }
+
+    List<EntityType<?, ?>> types() {
+        return typesOf(entities);
+    }
+
+    List<String> typeNames() {
+        return types().stream().map(EntityType::name).toList();
+    }
+
+    /** Returns the entities together with the one that the readiness check calls. */
+    List<Entity<?, ?>> entitiesWithProbe() {
+        var all = new ArrayList<>(entities);
+        all.add(new Probe());
+        return all;
+    }
+
+    /** Returns the cluster roles by which the node announces its indexes and consumers. */
+    List<String> roles(NodeSettings settings) {
+        var roles = new ArrayList<>(IndexBuilder.roles(entities));
+        if (settings.runsConsumers()) roles.addAll(Consumers.roles(consumers, types()));
+        return roles;
+    }
+}

@@ -1,0 +1,63 @@
+package dev.parvi.runtime.cluster;
+
+import dev.parvi.entity.ownership.Quorums;
+import dev.parvi.http.tls.TlsFolder;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.runtime.config.ClusterSizeSettings;
+import dev.parvi.runtime.config.NodeSettings;
+import dev.parvi.runtime.config.NodeSetup;
+import dev.parvi.runtime.membership.NodeMembership;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.http.javadsl.ConnectionContext;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.scaladsl.model.Uri;
+import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap;
+
+/** The three steps by which a node enters its cluster, in the order of these methods. */
+public final class ClusterEntry {
+    private final ActorSystem system;
+    private final NodeSettings settings;
+    private final MemberDirectory directory;
+
+    public ClusterEntry(ActorSystem system, NodeSettings settings, MemberDirectory directory) {
+        this.system = system;
+        this.settings = settings;
+        this.directory = directory;
+    }
+
+    /** Starts the thread that maintains this node's place on the roster. It ends with the actor system. */
+    public NodeMembership startMembership(EventStore store) {
+        var name = StoreOwnership.name(settings, directory);
+        var formation = settings.formation();
+        var quorums = formation.isLocal()
+                ? Quorums.ONE
+                : Quorums.of(
+                        formation.required(),
+                        ClusterSizeSettings.from(system.settings().config()).nodes());
+        var started = NodeMembership.start(system, store, name, quorums, directory.describe(settings.host()));
+        system.registerOnTermination(started::close);
+        NodeSetup.of(system).onStoreOpened(new NodeSetup.Founder(name, started.membership()));
+        return started;
+    }
+
+    /** Adds this node to the data folder, where other nodes of the machine find it. */
+    public MemberDirectory.Membership register(String contactPoint) {
+        var self = Cluster.get(system).selfMember().uniqueAddress();
+        return directory.join(
+                MemberDirectory.Member.here(contactPoint, self.address().toString(), self.longUid()));
+    }
+
+    /** Begins to search for the cluster, which the node then joins or founds. */
+    public void join(String contactPoint) {
+        settings.managementTls().folder().ifPresent(this::probeWith);
+        var bootstrap = ClusterBootstrap.get(system);
+        bootstrap.setSelfContactPoint(Uri.apply(settings.managementTls().scheme() + "://" + contactPoint));
+        bootstrap.start();
+    }
+
+    /** Nodes find each other through their management ports, at addresses that need not be in their certificates. */
+    private void probeWith(TlsFolder folder) {
+        Http.get(system).setDefaultClientHttpsContext(ConnectionContext.httpsClient(folder::peerEngine));
+    }
+}
