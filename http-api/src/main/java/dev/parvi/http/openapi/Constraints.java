@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -19,11 +20,12 @@ import java.util.stream.Collectors;
  * bounds of a 64-bit number, which is a string in JSON.
  */
 final class Constraints {
-    private static final Map<String, String> NUMBER_KEYWORDS = Map.of(
+    /** Sorted, because the order of {@code Map.of} differs between processes, and so would the version of the document. */
+    private static final Map<String, String> NUMBER_KEYWORDS = new TreeMap<>(Map.of(
             "gt", "exclusiveMinimum",
             "gte", "minimum",
             "lt", "exclusiveMaximum",
-            "lte", "maximum");
+            "lte", "maximum"));
 
     private static final Map<String, String> NUMBER_SENTENCES = Map.of(
             "gt", "More than ",
