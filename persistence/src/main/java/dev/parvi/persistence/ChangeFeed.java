@@ -22,4 +22,14 @@ public interface ChangeFeed {
 
     /** Returns a cursor from which the feed contains every event that is acknowledged from now on. */
     CompletableFuture<String> feedEnd();
+
+    /**
+     * Completes when the feed has every event that was stored before this call. {@link #feedEnd} is after these events from then on.
+     *
+     * <p>A reader of all slices that then reads up to a {@linkplain FeedPage#isLast last page} has a <i>cut</i>: whole appends, and with each one
+     * all that were acknowledged before it began. This does not hold for a reader that has begun with an empty cursor.
+     */
+    default CompletableFuture<Void> awaitFeed() {
+        return CompletableFuture.completedFuture(null);
+    }
 }

@@ -5,6 +5,7 @@ import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The timers of consumers, whose changes are fenced by the log of their owner. */
 public interface TimerStore extends Schedule {
@@ -17,4 +18,12 @@ public interface TimerStore extends Schedule {
      * @param append events for the entity that is the owner
      */
     CompletableFuture<AppendResult> change(Append append, List<Change> changes);
+
+    /**
+     * Returns a page of all timers of an owner, in an order that depends on the store. A page with fewer than {@code max} is the last. A timer that
+     * exists during all reads appears at least once.
+     *
+     * @param after the last timer of the previous page
+     */
+    CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max);
 }

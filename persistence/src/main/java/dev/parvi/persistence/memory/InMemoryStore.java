@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -162,6 +163,11 @@ public final class InMemoryStore implements EventStore {
             @Override
             public CompletableFuture<List<Timer>> due(String owner, long untilMillis, int max) {
                 return answer(() -> timers.due(owner, untilMillis, max));
+            }
+
+            @Override
+            public CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max) {
+                return answer(() -> timers.page(owner, after, max));
             }
 
             @Override

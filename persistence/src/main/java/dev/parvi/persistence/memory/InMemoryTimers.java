@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The timers of {@link InMemoryStore}. Not thread-safe. */
 final class InMemoryTimers {
@@ -36,6 +37,15 @@ final class InMemoryTimers {
 
     List<Timer> of(String owner, String entity) {
         return sorted(key -> key.isOf(owner, entity)).toList();
+    }
+
+    List<Timer> page(String owner, @Nullable Timer after, int max) {
+        var order = Comparator.comparing(Timer::entity).thenComparing(Timer::name);
+        return sorted(key -> key.owner.equals(owner))
+                .filter(timer -> after == null || order.compare(timer, after) > 0)
+                .sorted(order)
+                .limit(max)
+                .toList();
     }
 
     private Stream<Timer> sorted(Predicate<Key> isWanted) {

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,7 @@ public abstract class SqlReads {
     private final PreparedStatement findEntities;
     private final PreparedStatement findDueTimers;
     private final PreparedStatement findTimers;
+    private final PreparedStatement findTimersAfter;
     private final PreparedStatement findEntries;
     private final PreparedStatement findListed;
     private final PreparedStatement findListedBackwards;
@@ -64,6 +66,7 @@ public abstract class SqlReads {
                 + " WHERE owner = (SELECT number FROM entity WHERE id = ?) AND ";
         findDueTimers = connection.prepareStatement(timers + "time <= ? ORDER BY time LIMIT ?");
         findTimers = connection.prepareStatement(timers + "entity = ? ORDER BY time");
+        findTimersAfter = connection.prepareStatement(timers + "(entity, name) > (?, ?) ORDER BY entity, name LIMIT ?");
         findEntries = connection.prepareStatement(
                 "SELECT list, key FROM list_entry WHERE entity = (SELECT number FROM entity WHERE id = ?)");
         var listed = "SELECT key, number, id, " + dialect.head + ", deleted FROM list_entry CROSS JOIN entity"
@@ -178,6 +181,14 @@ public abstract class SqlReads {
         findTimers.setString(1, owner);
         findTimers.setString(2, entity);
         return timers(findTimers);
+    }
+
+    final List<Timer> timersAfter(String owner, @Nullable Timer after, int max) throws SQLException {
+        findTimersAfter.setString(1, owner);
+        findTimersAfter.setString(2, after == null ? "" : after.entity());
+        findTimersAfter.setString(3, after == null ? "" : after.name());
+        findTimersAfter.setInt(4, max);
+        return timers(findTimersAfter);
     }
 
     final Set<ListEntry> entries(String entity) throws SQLException {

@@ -230,6 +230,11 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
         }
 
         @Override
+        public CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max) {
+            return readers().read(reads -> reads.timersAfter(owner, after, max));
+        }
+
+        @Override
         public CompletableFuture<List<Timer>> of(String owner, String entity) {
             return readers().read(reads -> reads.timersOf(owner, entity));
         }

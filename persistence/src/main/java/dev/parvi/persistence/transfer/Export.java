@@ -9,6 +9,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
+import dev.parvi.persistence.StoredRole;
 import dev.parvi.persistence.schema.StoredCatalog;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportCheckpoint;
@@ -160,6 +161,7 @@ public final class Export {
     static boolean isOfThisStore(String entity) {
         return entity.equals(ClusterClaim.ENTITY)
                 || entity.equals(Roster.LOG)
+                || entity.equals(StoredRole.LOG)
                 || entity.equals(EventStore.SCHEMAS)
                 || entity.equals(EventStore.RPCS)
                 || entity.equals(EventStore.CONSUMER_CATALOG)

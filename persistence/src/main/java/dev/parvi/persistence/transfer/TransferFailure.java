@@ -6,7 +6,7 @@ public final class TransferFailure extends RuntimeException {
         super(sentence);
     }
 
-    TransferFailure(String sentence, Throwable cause) {
+    public TransferFailure(String sentence, Throwable cause) {
         super(sentence, cause);
     }
 

@@ -34,9 +34,12 @@ final class Announcements {
         epochs.listen(this::settle);
     }
 
-    /** Announces that events are appended to the entity after this tail. Returns the epoch under which the append must be stored. */
+    /**
+     * Announces that events are appended to the entity after this tail. Returns the epoch under which the append must be stored. The epoch is read
+     * anew: with a recent one, an effect could get an earlier epoch than its cause on another node, and the end of an epoch would be no cut.
+     */
     CompletableFuture<Long> announce(String entity, PartitionState tail) {
-        return epochs.recent().thenCompose(seen -> {
+        return epochs.read().thenCompose(seen -> {
             // Events that other nodes stored under a later epoch are already announced there, and the epochs of a
             // history only grow.
             if (tail.epoch() >= seen.current()) return CompletableFuture.completedFuture(tail.epoch());

@@ -205,6 +205,11 @@ final class CassandraStore implements EventStore {
     }
 
     @Override
+    public CompletableFuture<Void> awaitFeed() {
+        return reading(feed::awaitStored);
+    }
+
+    @Override
     public void requireMember(long id, Ownership ownership) {
         permit.require(ownership);
     }

@@ -29,6 +29,7 @@ final class Feed {
     private static final int ENTITIES_MAX = 100;
     private static final int PARALLEL = 4;
     private static final int READS_MAX = 200;
+    private static final long PAUSE_MILLIS = 100;
 
     private final Requests requests;
     private final FeedCql cql;
@@ -56,6 +57,24 @@ final class Feed {
     /** Returns the cursor from which the feed delivers everything that is acknowledged from now on. */
     CompletableFuture<String> end() {
         return epochs.read().thenApply(seen -> Cursor.epoch(seen.open(), 0).toString());
+    }
+
+    /** Completes when the epochs that are open now are closed, or have no announcements. */
+    CompletableFuture<Void> awaitStored() {
+        return epochs.read().thenCompose(seen -> awaitClosed(seen, seen.current()));
+    }
+
+    private CompletableFuture<Void> awaitClosed(Epochs.Seen seen, long epoch) {
+        if (seen.open() > epoch) return CompletableFuture.completedFuture(null);
+        var open = LongStream.rangeClosed(seen.open(), epoch).boxed().toList();
+        var slices = IntStream.range(0, Slices.COUNT).boxed().toList();
+        return requests.send(cql.findAnyMark(open, slices))
+                .thenCompose(rows -> rows.one() == null
+                        ? CompletableFuture.completedFuture(null)
+                        : epochs.move(seen, settings.feedEpochsKept())
+                                .thenCompose(moved -> Requests.after(PAUSE_MILLIS))
+                                .thenCompose(paused -> epochs.read())
+                                .thenCompose(later -> awaitClosed(later, epoch)));
     }
 
     CompletableFuture<FeedPage> page(Slices slices, String prefix, String cursor, int max) {

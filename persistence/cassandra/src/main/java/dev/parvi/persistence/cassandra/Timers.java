@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores timers with plain writes, whose timestamps grow with the revisions of the entity and of the owner. The changes of a worker that was
@@ -103,7 +104,7 @@ final class Timers implements TimerStore {
         return openTimes(owner).thenCompose(open -> {
             var reading = open.read();
             if (open.beginSweep(nanos.getAsLong())) sweep(owner, open, Math.min(reading.from.millis(), untilMillis));
-            return due(owner, reading.from, untilMillis, max).thenCompose(found -> {
+            return due(owner, reading.from, untilMillis, max, true).thenCompose(found -> {
                 var first = found.isEmpty() ? Place.before(untilMillis) : Place.of(found.get(0));
                 return open.advance(reading, first)
                         .map(limit -> requests.send(cql.moveDone(owner, limit)).thenApply(moved -> found))
@@ -113,38 +114,44 @@ final class Timers implements TimerStore {
     }
 
     private void sweep(String owner, OpenTimes open, long endMillis) {
-        var unused = sweep.first((from, until) -> due(owner, Place.before(from), until, 1), endMillis)
+        var unused = sweep.first((from, until) -> due(owner, Place.before(from), until, 1, true), endMillis)
                 .thenAccept(found -> found.forEach(timer -> open.lower(timer.timeMillis())))
                 .whenComplete((done, closed) -> open.endSweep());
     }
 
-    /** Reads a long period in parts if Cassandra cannot skip its deleted rows within the time limit of one request. */
-    private CompletableFuture<List<Timer>> due(String owner, Place from, long untilMillis, int max) {
+    /**
+     * Reads a long period in parts if Cassandra cannot skip its deleted rows within the time limit of one request.
+     *
+     * @param isExact false to include a timer that is postponed during the read, whose new row may be missed
+     */
+    private CompletableFuture<List<Timer>> due(String owner, Place from, long untilMillis, int max, boolean isExact) {
         return requests.send(cql.findTimes(owner, from, untilMillis, max))
-                .thenCompose(page -> due(owner, page, max, new ArrayList<>()))
+                .thenCompose(page -> due(owner, page, max, isExact, new ArrayList<>()))
                 .exceptionallyCompose(failure -> {
                     var cause = Failures.cause(failure);
                     var isLate = cause instanceof ReadTimeoutException || cause instanceof DriverTimeoutException;
                     return isLate && untilMillis - from.millis() >= SPLIT_MILLIS_MIN
-                            ? dueInHalves(owner, from, untilMillis, max)
+                            ? dueInHalves(owner, from, untilMillis, max, isExact)
                             : CompletableFuture.failedFuture(failure);
                 });
     }
 
-    private CompletableFuture<List<Timer>> dueInHalves(String owner, Place from, long untilMillis, int max) {
+    private CompletableFuture<List<Timer>> dueInHalves(
+            String owner, Place from, long untilMillis, int max, boolean isExact) {
         var middle = from.millis() + (untilMillis - from.millis()) / 2;
-        return due(owner, from, middle, max)
+        return due(owner, from, middle, max, isExact)
                 .thenCompose(first -> first.size() == max
                         ? CompletableFuture.completedFuture(first)
-                        : due(owner, Place.before(middle + 1), untilMillis, max - first.size())
+                        : due(owner, Place.before(middle + 1), untilMillis, max - first.size(), isExact)
                                 .thenApply(second -> Stream.concat(first.stream(), second.stream())
                                         .toList()));
     }
 
-    private CompletableFuture<List<Timer>> due(String owner, AsyncResultSet page, int max, List<Timer> found) {
+    private CompletableFuture<List<Timer>> due(
+            String owner, AsyncResultSet page, int max, boolean isExact, List<Timer> found) {
         var rows = new ArrayList<Row>();
         page.currentPage().forEach(rows::add);
-        var checked = rows.stream().map(row -> current(owner, row)).toList();
+        var checked = rows.stream().map(row -> current(owner, row, isExact)).toList();
         return CompletableFuture.allOf(checked.toArray(CompletableFuture[]::new))
                 .thenCompose(all -> {
                     checked.stream()
@@ -153,7 +160,7 @@ final class Timers implements TimerStore {
                             .forEach(found::add);
                     return found.size() == max || !page.hasMorePages()
                             ? CompletableFuture.completedFuture(found)
-                            : requests.nextPage(page).thenCompose(next -> due(owner, next, max, found));
+                            : requests.nextPage(page).thenCompose(next -> due(owner, next, max, isExact, found));
                 });
     }
 
@@ -161,14 +168,16 @@ final class Timers implements TimerStore {
      * Returns the timer of a row by time. Deletes the row if the timer was removed or set again, also by the same event for a later time. The
      * row itself is read again, because it may come from a replica that has missed a postponement.
      */
-    private CompletableFuture<Stream<Timer>> current(String owner, Row row) {
+    private CompletableFuture<Stream<Timer>> current(String owner, Row row, boolean isExact) {
         var found = new Timer(
                 String.valueOf(row.getString("entity")),
                 String.valueOf(row.getString("name")),
                 row.getLong("revision"),
                 row.getLong("time"),
                 ByteString.EMPTY);
-        var again = requests.send(cql.findTime(owner, found)).thenApply(rows -> rows.one() != null);
+        var again = isExact
+                ? requests.send(cql.findTime(owner, found)).thenApply(rows -> rows.one() != null)
+                : CompletableFuture.completedFuture(true);
         return find(owner, found.entity(), found.name())
                 .thenCompose(stored -> stored.filter(timer ->
                                 timer.revision() == found.revision() && timer.timeMillis() <= found.timeMillis())
@@ -176,6 +185,12 @@ final class Timers implements TimerStore {
                                 exists -> Stream.ofNullable(exists ? timer.at(found.timeMillis()) : null)))
                         .orElseGet(() ->
                                 requests.send(cql.removeTime(owner, found)).thenApply(removed -> Stream.empty())));
+    }
+
+    @Override
+    public CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max) {
+        var from = after == null ? Place.before(0) : new Place(after.timeMillis(), after.entity(), after.name() + '\0');
+        return due(owner, from, Long.MAX_VALUE, max, false);
     }
 
     @Override

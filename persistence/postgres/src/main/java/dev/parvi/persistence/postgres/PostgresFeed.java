@@ -119,6 +119,18 @@ final class PostgresFeed {
         return new Position(end, 0).toCursor(system);
     }
 
+    /** Returns the label of the last stored event. */
+    long last() throws SQLException {
+        requireOwnLabels();
+        return lastLabel();
+    }
+
+    /** Returns whether the events with this label are below the horizon. */
+    boolean hasPassed(long label) throws SQLException {
+        var unrelated = unrelated();
+        return reads.inTransaction(() -> horizon(Position.START, unrelated)) > label;
+    }
+
     private Page read(Wanted wanted, Position begin, long horizon) throws SQLException {
         // The rest of a transaction that was read in part counts as unread.
         var skipped = tail.skip(wanted.prefix, begin.xact, horizon, findTypes);

@@ -16,6 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
 /** Stores all data in a PostgreSQL database that the nodes of a cluster share. */
 final class PostgresStore extends SqlStore<PostgresReads> {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresStore.class);
+    private static final Executor AFTER_PAUSE =
+            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
     /** Limits memory, because the arrays of a group exist several times, here and on the server. */
     private static final long GROUP_BYTES_MAX = 16 << 20;
     /** An index entry of the server must fit into a third of a page. */
@@ -81,6 +85,19 @@ final class PostgresStore extends SqlStore<PostgresReads> {
     @Override
     public CompletableFuture<String> feedEnd() {
         return readers.read(reads -> reads.feed().end());
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitFeed() {
+        return readers.read(reads -> reads.feed().last()).thenCompose(this::awaitFeed);
+    }
+
+    private CompletableFuture<Void> awaitFeed(long label) {
+        return readers.read(reads -> reads.feed().hasPassed(label))
+                .thenCompose(hasPassed -> hasPassed
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.supplyAsync(() -> label, AFTER_PAUSE)
+                                .thenCompose(this::awaitFeed));
     }
 
     @Override

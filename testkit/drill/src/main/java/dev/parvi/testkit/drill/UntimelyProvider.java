@@ -8,6 +8,7 @@ import dev.parvi.persistence.TimerStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The control for scheduled commands: {@code untimely:<url>} opens the real store, but it forgets one timer in {@value #ONE_IN}, ignores
@@ -56,6 +57,11 @@ public final class UntimelyProvider implements EventStore.Provider {
         @Override
         public CompletableFuture<List<Timer>> due(String owner, long untilMillis, int max) {
             return real.due(owner, untilMillis + EARLY.toMillis(), max);
+        }
+
+        @Override
+        public CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max) {
+            return real.page(owner, after, max);
         }
 
         @Override
