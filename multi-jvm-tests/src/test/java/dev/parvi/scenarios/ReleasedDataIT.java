@@ -76,10 +76,10 @@ class ReleasedDataIT {
     }
 
     @Test
-    void consumers_wait_for_an_operator_after_a_restore_on_another_postgres_server() throws Exception {
+    void consumers_continue_after_a_restore_on_another_postgres_server() throws Exception {
         unpack(RELEASED.resolve("ea1f349/postgres.tar.gz"));
         try (var server = restoredPostgres()) {
-            open(server, node -> resetStoppedConsumers(node, consumer -> "end"));
+            open(server, this::requireWorking);
         }
     }
 

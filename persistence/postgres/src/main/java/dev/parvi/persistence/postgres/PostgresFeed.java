@@ -58,8 +58,7 @@ final class PostgresFeed {
         this.url = url;
         this.tail = tail;
         this.reads = reads;
-        findOrigin = connection.prepareStatement("SELECT here.system_identifier, feed_origin.system_identifier"
-                + " FROM pg_control_system() AS here, feed_origin");
+        findOrigin = connection.prepareStatement(Relabelling.FIND_ORIGIN);
         findSnapshot = connection.prepareStatement("SELECT pg_snapshot_xmax(now)::text::bigint, running::text::bigint"
                 + " FROM pg_current_snapshot() AS now LEFT JOIN LATERAL pg_snapshot_xip(now) AS running ON true");
         findRows = connection.prepareStatement("SELECT event.revision, CASE WHEN wanted THEN event.writer END,"
@@ -236,10 +235,11 @@ final class PostgresFeed {
         }
     }
 
-    private void requireOwnLabels() throws SQLException {
+    /** Throws {@link NotServing} if the events wait for a {@link Relabelling}. */
+    void requireOwnLabels() throws SQLException {
         if (!system.isEmpty()) return;
         try (var rows = findOrigin.executeQuery()) {
-            if (!rows.next() || rows.getLong(1) != rows.getLong(2))
+            if (!rows.next() || rows.getBoolean(3))
                 throw new NotServing(
                         url + ": the events were stored on another server, whose transaction ids do not define"
                                 + " their order here: run \"parvi store migrate\"");
@@ -256,7 +256,7 @@ final class PostgresFeed {
     private record Page(FeedPage found, boolean isHeldUp, long horizon) {}
 
     /** A position in the order of the feed. */
-    private record Position(long xact, long position) {
+    record Position(long xact, long position) {
         static final Position START = new Position(0, 0);
         private static final Pattern CURSOR = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})@(-?\\d+)");
 

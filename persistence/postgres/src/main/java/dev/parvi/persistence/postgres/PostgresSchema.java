@@ -1,7 +1,6 @@
 package dev.parvi.persistence.postgres;
 
 import dev.parvi.persistence.UnusableStore;
-import java.sql.Connection;
 import java.sql.SQLException;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
@@ -12,8 +11,6 @@ final class PostgresSchema {
     static final int VERSION = 4;
 
     private static final String HISTORY = "schema_history";
-    private static final String ADOPT = "UPDATE feed_origin SET system_identifier = here.system_identifier"
-            + " FROM pg_control_system() AS here WHERE feed_origin.system_identifier <> here.system_identifier";
     /** An arbitrary number for this lock in the database. */
     private static final long ADVISORY_LOCK = 0x7061727669L;
 
@@ -31,24 +28,10 @@ final class PostgresSchema {
             lock.execute();
             // The lock is released with the connection.
             flyway().migrate();
-            adopt(connection);
+            connection.setSchema(connections.settings().schema());
+            Relabelling.run(connection);
         } catch (SQLException | FlywayException failure) {
             throw new UnusableStore(PostgresFailure.sentence(connections.url(), failure), failure);
-        }
-    }
-
-    /**
-     * Events from another server's dump have labels of that server's transactions. These are all committed, so their positions alone define
-     * the order from now on.
-     */
-    private void adopt(Connection connection) throws SQLException {
-        connection.setSchema(connections.settings().schema());
-        connection.setAutoCommit(false);
-        try (var statement = connection.createStatement()) {
-            if (statement.executeUpdate(ADOPT) == 0) return;
-            statement.executeUpdate("UPDATE entity SET xact = '0'");
-            statement.executeUpdate("UPDATE event SET xact = '0'");
-            connection.commit();
         }
     }
 

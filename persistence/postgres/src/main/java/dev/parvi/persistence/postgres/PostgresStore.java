@@ -77,6 +77,17 @@ final class PostgresStore extends SqlStore<PostgresReads> {
         return readers;
     }
 
+    /** A position is recovered before it is written. {@link Relabelling} needs the positions as they were in the dump. */
+    @Override
+    public CompletableFuture<Long> recover(String entity) {
+        if (!entity.startsWith(CONSUMERS)) return head(entity);
+        return readers.read(reads -> {
+                    reads.feed().requireOwnLabels();
+                    return entity;
+                })
+                .thenCompose(this::head);
+    }
+
     @Override
     public CompletableFuture<FeedPage> feed(Slices slices, String prefix, String cursor, int max) {
         return readers.read(reads -> reads.feed().read(slices, prefix, cursor, max));

@@ -270,6 +270,25 @@ final class SqliteStoreTest extends EventStoreConformance {
         }
     }
 
+    /** The deletion leaves a gap, which {@code VACUUM} would close if the positions were not the primary key. */
+    @Test
+    void a_cursor_is_valid_in_a_copy_of_the_running_file() throws SQLException {
+        client.append("a", 0, "w", "one", "two", "three");
+        var cursor = get(store.feedEnd());
+        client.append("b", 0, "w", "one", "two");
+        get(store.deleteTo("a", 2));
+        try (var connection = DriverManager.getConnection("jdbc:sqlite:" + folder.resolve("store.db"))) {
+            SqliteFile.execute(connection, "VACUUM INTO '" + folder.resolve("copy.db") + "'");
+        }
+        try (var copy = open("copy.db")) {
+            new StoreClient(copy).append("a", 3, "w", "four");
+            var reader = FeedReader.from(copy, cursor, 10);
+            reader.readToEnd(FEED_TIMEOUT);
+            assertThat(reader.revisions("a")).containsExactly(4L);
+            assertThat(reader.revisions("b")).containsExactly(1L, 2L);
+        }
+    }
+
     @Test
     void a_cursor_of_a_longer_file_is_rejected() {
         client.append("a", 0, "w", "one", "two");

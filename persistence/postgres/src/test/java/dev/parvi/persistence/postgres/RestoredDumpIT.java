@@ -1,0 +1,295 @@
+package dev.parvi.persistence.postgres;
+
+import static dev.parvi.persistence.StoreClient.failureOf;
+import static dev.parvi.persistence.StoreClient.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import com.typesafe.config.Config;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.delivery.PositionLog;
+import dev.parvi.entity.delivery.Schedule.Change;
+import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.persistence.DamagedRecord;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStore.LostCursor;
+import dev.parvi.persistence.EventStore.Slices;
+import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.persistence.FeedReader;
+import dev.parvi.persistence.StoreClient;
+import dev.parvi.persistence.UnusableStore;
+import dev.parvi.persistence.delivery.StoreAdapter;
+import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.protobuf.TimersChanged;
+import dev.parvi.servers.postgres.PostgresServer;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Moves the positions of consumers between real servers with {@code pg_dump}. */
+final class RestoredDumpIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String TYPE = "t/";
+
+    /** The source is the second. The first has lower transaction ids, and the third higher ones. */
+    private static final List<PostgresServer> SERVERS = new ArrayList<>();
+
+    @TempDir
+    Path folder = Path.of("");
+
+    private final PostgresServer lower = SERVERS.get(0);
+    private final PostgresServer origin = SERVERS.get(1);
+    private final PostgresServer higher = SERVERS.get(2);
+    private final String schema = PostgresServer.freshSchema();
+    private final List<EventStore> opened = new ArrayList<>();
+    private final EventStore source = open(Stores.config(origin, schema));
+
+    @BeforeAll
+    static void start() throws SQLException {
+        for (var transactions : List.of(0, 20_000, 200_000)) {
+            var server = Stores.startNew();
+            SERVERS.add(server);
+            server.execute("DO 'BEGIN FOR n IN 1.." + transactions
+                    + " LOOP PERFORM pg_current_xact_id(); ROLLBACK; END LOOP; END'");
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        SERVERS.forEach(PostgresServer::close);
+    }
+
+    @AfterEach
+    void close() {
+        opened.forEach(EventStore::close);
+    }
+
+    /** The worker stores the number of its events as a held revision, so the dump says what it had passed. */
+    @Test
+    void a_worker_gets_exactly_the_rest_of_a_dump_that_was_taken_under_load() throws SQLException {
+        var isStopping = new AtomicBoolean();
+        var received = new CopyOnWriteArrayList<String>();
+        var running = new ArrayList<CompletableFuture<Void>>();
+        for (var writer = 0; writer < 6; writer++) {
+            var entity = TYPE + writer;
+            running.add(repeat(isStopping, () -> append(source, entity, 3)));
+        }
+        running.add(repeat(isStopping, () -> {
+            var page = get(source.feed(Slices.ALL, TYPE, position(source, "c").getCursor(), 2));
+            page.events().forEach(event -> received.add(name(event)));
+            var count = HeldEntity.newBuilder().setRevision(received.size());
+            store(
+                    source,
+                    "c",
+                    ConsumerPosition.newBuilder().setCursor(page.next()).addHeld(count));
+        }));
+        await().atMost(TIMEOUT).until(() -> received.size() > 40);
+        var dump = dump(origin);
+        isStopping.set(true);
+        running.forEach(CompletableFuture::join);
+        origin.execute("DROP SCHEMA " + schema + " CASCADE");
+
+        for (var server : SERVERS) {
+            server.restore(dump);
+            var restored = migrated(server);
+            append(restored, TYPE + 0, 1);
+            var passed =
+                    received.subList(0, (int) position(restored, "c").getHeld(0).getRevision());
+            var all = new ArrayList<String>();
+            for (var writer = 0; writer < 6; writer++)
+                new StoreClient(restored).replay(TYPE + writer).forEach(event -> all.add(name(event)));
+            all.removeAll(passed);
+            assertThat(passed).isNotEmpty();
+            assertThat(rest(restored, "c")).hasSizeGreaterThan(1).containsExactlyInAnyOrderElementsOf(all);
+        }
+    }
+
+    @Test
+    void positions_and_timers_survive_two_moves_and_repeated_migrations() throws SQLException {
+        storeOvertakenEvent();
+        store(source, "start", "");
+        store(source, "middle", cursorAfter(1));
+        store(source, "backlog", "backlog:3:7|" + cursorAfter(2));
+        store(source, "end", get(source.feedEnd()));
+        var timer = new Timer(TYPE + "a", "remind", 1, 5_000, ByteString.copyFromUtf8("command"));
+        var log = logOf("middle");
+        var changed = Logs.event(TimersChanged.getDefaultInstance()).build();
+        get(new StoreAdapter(source).changeTimers(log, 1, changed, List.of(Change.set(timer))));
+
+        lower.restore(dump(origin));
+        EventStore.migrate(config(lower));
+        EventStore.migrate(config(lower));
+        higher.restore(dump(lower));
+        var restored = migrated(higher);
+        append(restored, TYPE + "a", 1);
+
+        assertThat(rest(restored, "start")).containsExactly("t/b 1", "t/a 1", "t/a 2", "t/a 3");
+        assertThat(rest(restored, "middle")).containsExactly("t/a 1", "t/a 2", "t/a 3");
+        assertThat(rest(restored, "backlog")).containsExactly("t/a 2", "t/a 3");
+        assertThat(rest(restored, "end")).containsExactly("t/a 3");
+        assertThat(position(restored, "backlog").getCursor()).startsWith("backlog:3:7|");
+        assertThat(get(restored.timers().due(log, 5_000, 10))).containsExactly(timer);
+    }
+
+    /** Copies of one server, such as those of an image with a database, have the same identifier. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void events_that_were_stored_before_the_migration_are_delivered(boolean hasSameIdentifier) throws SQLException {
+        append(source, TYPE + "a", 2);
+        get(source.awaitFeed());
+        var end = get(source.feedEnd());
+        var identifier = identifierOf(lower);
+        store(source, "c", hasSameIdentifier ? end.replace(identifierOf(origin), identifier) : end);
+        lower.restore(dump(origin));
+        if (hasSameIdentifier) lower.execute("UPDATE " + schema + ".feed_origin SET system_identifier = " + identifier);
+        var restored = open(config(lower));
+
+        append(restored, TYPE + "a", 1);
+        append(restored, TYPE + "new", 1);
+        assertThat(failureOf(restored.recover(logOf("c"))))
+                .isInstanceOf(NotServing.class)
+                .hasMessageContaining("parvi store migrate");
+        EventStore.migrate(config(lower));
+
+        assertThat(rest(restored, "c")).containsExactly("t/a 3", "t/new 1");
+        assertThat(get(restored.recover(logOf("c")))).isOne();
+    }
+
+    @Test
+    void a_migration_that_fails_at_its_end_can_be_repeated() throws SQLException {
+        storeOvertakenEvent();
+        store(source, "c", cursorAfter(1));
+        lower.restore(dump(origin));
+        var table = "ALTER TABLE " + schema + ".feed_origin";
+        lower.execute(table + " ADD CONSTRAINT failing CHECK (false) NOT VALID");
+
+        assertThatThrownBy(() -> EventStore.migrate(config(lower))).isInstanceOf(UnusableStore.class);
+        lower.execute(table + " DROP CONSTRAINT failing");
+
+        assertThat(rest(migrated(lower), "c")).containsExactly("t/a 1", "t/a 2");
+    }
+
+    @Test
+    void a_lost_cursor_stays_lost_and_a_damaged_position_stays_damaged() throws SQLException {
+        storeOvertakenEvent();
+        store(source, "lost", "5.5@42");
+        store(source, "damaged", cursorAfter(1));
+        origin.execute("UPDATE %1$s.event SET checksum = 1 FROM %1$s.entity WHERE number = entity AND id = '%2$s'"
+                .formatted(schema, logOf("damaged")));
+        lower.restore(dump(origin));
+        var restored = migrated(lower);
+
+        assertThatThrownBy(() -> rest(restored, "lost")).hasCauseInstanceOf(LostCursor.class);
+        assertThatThrownBy(() -> position(restored, "damaged")).hasCauseInstanceOf(DamagedRecord.class);
+    }
+
+    /** Stores b after a, with the label of a transaction that began earlier. The feed has it first. */
+    private void storeOvertakenEvent() throws SQLException {
+        append(source, TYPE + "a", 2);
+        append(source, TYPE + "b", 1);
+        origin.execute("UPDATE %1$s.event SET xact = '10000' FROM %1$s.entity WHERE number = entity AND id = 't/b'"
+                .formatted(schema));
+        get(source.awaitFeed());
+    }
+
+    private String cursorAfter(int events) {
+        return get(source.feed(Slices.ALL, TYPE, "", events)).next();
+    }
+
+    private static List<String> rest(EventStore store, String consumer) {
+        var cursor = position(store, consumer).getCursor();
+        get(store.awaitFeed());
+        var reader = new FeedReader(store, Slices.ALL, TYPE, cursor.substring(cursor.indexOf('|') + 1), 100);
+        var rest = new ArrayList<String>();
+        while (true) {
+            var page = reader.next();
+            page.events().forEach(event -> rest.add(name(event)));
+            if (page.isLast()) return rest;
+        }
+    }
+
+    private static String name(StoredEvent event) {
+        return event.entity() + " " + event.revision();
+    }
+
+    private static void append(EventStore store, String entity, int events) {
+        var client = new StoreClient(store);
+        var records = IntStream.range(0, events).mapToObj(n -> "event").toArray(String[]::new);
+        client.append(entity, client.head(entity), "w", records);
+    }
+
+    private static void store(EventStore store, String consumer, String cursor) {
+        store(store, consumer, ConsumerPosition.newBuilder().setCursor(cursor));
+    }
+
+    private static void store(EventStore store, String consumer, ConsumerPosition.Builder position) {
+        var log = logOf(consumer);
+        var event = Logs.event(position.build()).build();
+        assertThat(get(new StoreAdapter(store).append(log, get(store.recover(log)), List.of(event))))
+                .isTrue();
+    }
+
+    private static ConsumerPosition position(EventStore store, String consumer) {
+        return get(new PositionLog(new StoreAdapter(store), consumer, 0).read())
+                .orElse(ConsumerPosition.getDefaultInstance());
+    }
+
+    private static String logOf(String consumer) {
+        return PositionLog.PREFIX + consumer + "/" + PositionLog.slicesOf(0);
+    }
+
+    private static CompletableFuture<Void> repeat(AtomicBoolean isStopping, Runnable step) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    while (!isStopping.get()) step.run();
+                },
+                task -> new Thread(task).start());
+    }
+
+    private static String identifierOf(PostgresServer server) throws SQLException {
+        try (var connection = server.connect();
+                var find = connection.prepareStatement("SELECT system_identifier FROM pg_control_system()");
+                var rows = find.executeQuery()) {
+            rows.next();
+            return rows.getString(1);
+        }
+    }
+
+    private Path dump(PostgresServer server) {
+        var file = folder.resolve(server.port() + ".sql");
+        server.dump(schema, file);
+        return file;
+    }
+
+    private EventStore migrated(PostgresServer server) {
+        EventStore.migrate(config(server));
+        return open(config(server));
+    }
+
+    private Config config(PostgresServer server) {
+        return Stores.config(server, schema, "auto-migrate = off");
+    }
+
+    private EventStore open(Config config) {
+        var store = EventStore.open(config);
+        opened.add(store);
+        return store;
+    }
+}
