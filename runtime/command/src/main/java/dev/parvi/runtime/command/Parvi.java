@@ -35,6 +35,7 @@ import picocli.CommandLine.ParseResult;
             ExportCommand.class,
             ImportCommand.class,
             VerifyCommand.class,
+            LostCommand.class,
             ExplainCommand.class,
             TopCommand.class,
             ConsumersCommand.class,
@@ -68,7 +69,7 @@ import picocli.CommandLine.ParseResult;
             "",
             "See parvi COMMAND --help for details. Exit codes: 0 stopped, 1 internal error, 2 invalid option",
             "or setting, 3 port, folder or store not usable, 4 could not join, 5 removed by the cluster,",
-            "6 damage found."
+            "6 damage or lost commands found."
         })
 public final class Parvi {
     private Parvi() {}
