@@ -7,7 +7,8 @@ import java.time.Instant;
  * sender or the time of a command.
  *
  * @param entityId the id under which the entity is addressed
- * @param revision the number of events that the entity had before this command
+ * @param revision the revision of the entity before this command, as clients see it; 0 if it has no events. It is the number of events until a
+ *     store is restored, and jumps then
  * @param principal the principal on whose behalf the command runs; empty if the caller is not authenticated
  * @param time the wall-clock time of the node when the command reached its entity. It may be earlier than that of the previous command
  */

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.SnapshotRecord;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A deletion is a command whose only event, the tombstone, is the last event of the entity. All later commands and queries are rejected
  * as {@link Rejection.Code#DELETED}. Events before a tombstone may be missing.
+ *
+ * <p>Commands, outcomes and the entity's code have {@linkplain Generations shown} revisions. All others here are places in the store.
  */
 public final class CommandPipeline<S extends Message, E extends Message> {
     private static final String TOMBSTONE = Tombstone.getDescriptor().getFullName();
@@ -37,6 +40,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     private final EntityType<S, E> type;
     private final OutcomeWindow outcomes;
     private Version<S, E> version;
+    private long storeGeneration;
 
     private CommandPipeline(Entity<S, E> entity, String id, Limits limits) {
         this.entity = entity;
@@ -51,11 +55,21 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         return new CommandPipeline<>(entity, id, limits);
     }
 
+    /** Sets the generation of the store, which new events get. It is 0 otherwise. */
+    public void useGeneration(long generation) {
+        storeGeneration = generation;
+    }
+
+    /** Returns the generation of the next event. Revisions must grow, so it is never lower than that of the last one. */
+    public long nextGeneration() {
+        return Math.max(storeGeneration, version.generation());
+    }
+
     /** Restores the entity from a snapshot. Throws {@link Unreplayable} if this release cannot read it. */
     public void restore(SnapshotRecord snapshot) {
         requireType(type.stateNames(), snapshot.getType(), snapshot.getRevision());
         var state = parse(type.initialState(), snapshot.getState(), snapshot.getRevision());
-        version = version.next(state, snapshot.getRevision());
+        version = version.next(state, snapshot.getRevision(), snapshot.getGeneration());
         if (snapshot.getOutcomesForgotten())
             outcomes.restoreForgotten(snapshot.getForgottenKeysList(), snapshot.getRetriedKeysList());
         snapshot.getOutcomesList().forEach(outcomes::add);
@@ -82,7 +96,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         requireType(type.eventNames(), event.getType(), eventRevision);
         var parsed = parse(type.event(), event.getPayload(), eventRevision);
         try (var ignored = ContextLoader.of(entity.getClass())) {
-            version = version.next(entity.apply(state(), parsed), eventRevision);
+            version = version.next(entity.apply(state(), parsed), eventRevision, event.getGeneration());
         } catch (Throwable failure) {
             throw new Unreplayable("event " + eventRevision + " could not be applied: " + failure, failure);
         }
@@ -177,6 +191,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                     "there is no snapshot of the deleted entity " + new EntityName(type.name(), version.id()));
         return SnapshotRecord.newBuilder()
                 .setRevision(revision())
+                .setGeneration(version.generation())
                 .setType(type.stateNames().get(0))
                 .setState(state().toByteString())
                 .addAllOutcomes(outcomes.toList())
@@ -207,10 +222,17 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         if (reply instanceof Empty) reply = command.method().reply();
         var rejection = version.rejectionOfReply(command, reply);
         if (rejection != null) return new Decision.Answer(rejection);
-        if (events.isEmpty()) return new Decision.Answer(new CommandOutcome.Completed(revision(), reply, false));
+        if (events.isEmpty())
+            return new Decision.Answer(new CommandOutcome.Completed(version.shownRevision(), reply, false));
 
         var after = revision() + events.size();
-        var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, after, now);
+        // The last revision is left for a deletion.
+        if (!Generations.fits(after + 1, nextGeneration()))
+            return new Decision.Answer(Rejection.of(
+                    Rejection.Code.ENTITY_FAILED,
+                    "an entity of a restored store must have less than a billion events"));
+        var shown = Generations.shown(after, nextGeneration());
+        var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, shown, now);
         var records = new ArrayList<EventRecord>(events.size());
         for (var event : events)
             records.add(record(
@@ -219,30 +241,31 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                     command,
                     now,
                     records.size() == events.size() - 1 ? outcome : null));
-        version = version.next(next, after);
+        version = version.next(next, after, nextGeneration());
         if (outcome != null) outcomes.add(outcome);
-        return new Decision.Append(records, new CommandOutcome.Completed(after, reply, false));
+        return new Decision.Append(records, new CommandOutcome.Completed(shown, reply, false));
     }
 
     private Decision delete(EntityCommand command, Instant now) {
         var reply = Empty.getDefaultInstance();
         var after = revision() + 1;
+        var shown = Generations.shown(after, nextGeneration());
         if (revision() == 0)
             return new Decision.Answer(Rejection.of(Rejection.Code.NOT_FOUND, "there is nothing to delete"));
-        var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, after, now);
+        var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, shown, now);
         var tombstone = record(TOMBSTONE, Tombstone.getDefaultInstance(), command, now, outcome);
         end(tombstone, after);
-        return new Decision.Append(List.of(tombstone), new CommandOutcome.Completed(after, reply, false));
+        return new Decision.Append(List.of(tombstone), new CommandOutcome.Completed(shown, reply, false));
     }
 
     /** Keeps only the outcome of the deletion, for its retries. */
     private void end(EventRecord tombstone, long tombstoneRevision) {
-        version = version.deleted(tombstoneRevision);
+        version = version.deleted(tombstoneRevision, tombstone.getGeneration());
         outcomes.clear();
         if (tombstone.hasOutcome()) outcomes.add(tombstone.getOutcome());
     }
 
-    private static EventRecord record(
+    private EventRecord record(
             String type, Message event, EntityCommand command, Instant now, @Nullable OutcomeRecord outcome) {
         var record = EventRecord.newBuilder()
                 .setType(type)
@@ -250,7 +273,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                 .setTimeMillis(now.toEpochMilli())
                 .setMethod(command.method().name())
                 .setPrincipal(command.principal())
-                .setTrace(command.trace());
+                .setTrace(command.trace())
+                .setGeneration(nextGeneration());
         if (outcome != null) record.setOutcome(outcome);
         return record.build();
     }
@@ -277,12 +301,29 @@ public final class CommandPipeline<S extends Message, E extends Message> {
      * @param revision the number of events that led to the state
      * @param state the initial state, if the entity is deleted
      * @param replyBytesMax the maximum size of a reply in binary form
+     * @param generation that of the last event
      */
     public record Version<S extends Message, E extends Message>(
-            Entity<S, E> entity, String id, long revision, S state, boolean isDeleted, int replyBytesMax) {
+            Entity<S, E> entity,
+            String id,
+            long revision,
+            S state,
+            boolean isDeleted,
+            int replyBytesMax,
+            long generation) {
+
+        /** Creates a version in a store that was never restored. */
+        public Version(Entity<S, E> entity, String id, long revision, S state, boolean isDeleted, int replyBytesMax) {
+            this(entity, id, revision, state, isDeleted, replyBytesMax, 0);
+        }
         /** Creates a version with the default limit for replies. */
         public Version(Entity<S, E> entity, String id, long revision, S state, boolean isDeleted) {
             this(entity, id, revision, state, isDeleted, Limits.REPLY_BYTES_MAX);
+        }
+
+        /** Returns the revision that clients see. */
+        public long shownRevision() {
+            return Generations.shown(revision, generation);
         }
 
         /** Executes a query at {@code now}. If the entity's code throws, the query is rejected. */
@@ -307,10 +348,11 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         CommandOutcome earlyOutcome(EntityCommand command, Instant now) {
             if (isDeleted)
                 return Rejection.of(Rejection.Code.DELETED, "the entity was deleted permanently; use another id");
-            if (command.expectedRevision() != EntityCommand.ANY_REVISION && command.expectedRevision() != revision)
+            if (command.expectedRevision() != EntityCommand.ANY_REVISION
+                    && command.expectedRevision() != shownRevision())
                 return Rejection.of(
                         Rejection.Code.REVISION_MISMATCH,
-                        "expected revision " + command.expectedRevision() + ", the entity is at " + revision);
+                        "expected revision " + command.expectedRevision() + ", the entity is at " + shownRevision());
             if (now.isAfter(command.deadline())) return new NotServing("the deadline passed before the command ran");
             var fault = entity.type().jsonCheck().find(command.request());
             return fault == null
@@ -337,7 +379,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
         /** Calls the entity's code, which may throw any exception. */
         Effect<?> decide(EntityCommand command, Instant now) {
-            var context = new CommandContext(id, revision, command.principal(), now);
+            var context = new CommandContext(id, shownRevision(), command.principal(), now);
             CommandContext.forgetReads();
             return entity.decide(command.method(), state, command.request(), context);
         }
@@ -348,7 +390,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
             var rejection = rejectionOfReply(command, reply.message());
             return rejection != null
                     ? rejection
-                    : new CommandOutcome.Completed(revision, reply.message(), false, dependsOnContext);
+                    : new CommandOutcome.Completed(shownRevision(), reply.message(), false, dependsOnContext);
         }
 
         /** Returns the reason to reject the reply, or null. */
@@ -373,12 +415,19 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                             + failure.getClass().getSimpleName());
         }
 
-        Version<S, E> next(S nextState, long nextRevision) {
-            return new Version<>(entity, id, nextRevision, nextState, false, replyBytesMax);
+        Version<S, E> next(S nextState, long nextRevision, long nextGeneration) {
+            return new Version<>(entity, id, nextRevision, nextState, false, replyBytesMax, nextGeneration);
         }
 
-        Version<S, E> deleted(long tombstoneRevision) {
-            return new Version<>(entity, id, tombstoneRevision, entity.type().initialState(), true, replyBytesMax);
+        Version<S, E> deleted(long tombstoneRevision, long tombstoneGeneration) {
+            return new Version<>(
+                    entity,
+                    id,
+                    tombstoneRevision,
+                    entity.type().initialState(),
+                    true,
+                    replyBytesMax,
+                    tombstoneGeneration);
         }
     }
 

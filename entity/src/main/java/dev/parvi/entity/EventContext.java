@@ -23,7 +23,7 @@ public interface EventContext extends EntityClient {
     /** Returns the id of the entity. */
     String id();
 
-    /** Returns the revision of the entity that the event created. */
+    /** Returns the revision of the entity that the event created. It grows with each event: by one, or by much more after a restore. */
     long revision();
 
     /** Returns the time at which the event was decided, by the clock of its node. */

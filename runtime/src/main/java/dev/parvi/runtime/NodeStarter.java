@@ -22,6 +22,7 @@ import dev.parvi.runtime.history.AvailableQueries;
 import dev.parvi.runtime.history.ClientWithLists;
 import dev.parvi.runtime.history.NodeHistory;
 import dev.parvi.runtime.history.StateReplayer;
+import dev.parvi.runtime.history.StoreGeneration;
 import dev.parvi.runtime.management.ClientAccess;
 import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.runtime.membership.NodeMembership;
@@ -87,10 +88,17 @@ final class NodeStarter {
         journal.checkSnapshots(served);
         var entry = new ClusterEntry(system, settings, directory);
         var inStore = entry.startMembership(store);
-        journal.checkOwnership(inStore.membership());
+        var generation = new StoreGeneration(store, inStore.admitted()::isDone);
+        journal.checkOwnership(generation.awaitedBy(inStore.membership()));
         var entities = ShardedEntities.start(
-                system, served, all.sharding(), journal.outcomes(), new StoreAdapter(store), inStore.membership());
-        var clients = serveClients(system, code, entities, inStore, signIn);
+                system,
+                served,
+                all.sharding(),
+                journal.outcomes(),
+                new StoreAdapter(store),
+                inStore.membership(),
+                generation::known);
+        var clients = serveClients(system, code, entities, inStore, generation, signIn);
 
         var node = new NodeComponents(
                 settings,
@@ -104,11 +112,16 @@ final class NodeStarter {
                 clients,
                 code.typeNames(),
                 opened.unservedTypes());
-        return join(node, entry, code, opened.hasIndexes());
+        return join(node, entry, code, generation, opened.hasIndexes());
     }
 
     private ClientAccess serveClients(
-            ActorSystem system, ServedCode code, ShardedEntities entities, NodeMembership inStore, SignIn signIn) {
+            ActorSystem system,
+            ServedCode code,
+            ShardedEntities entities,
+            NodeMembership inStore,
+            StoreGeneration generation,
+            SignIn signIn) {
         var journal = EventStoreExtension.of(system);
         var queries = new AvailableQueries(
                 code.entities(),
@@ -116,9 +129,10 @@ final class NodeStarter {
                 inStore.membership(),
                 new StateReplayer(journal.store(), journal.snapshots()),
                 all.sharding().limits().replyBytesMax());
-        var history = new NodeHistory(journal, entities, queries);
+        var history = new NodeHistory(journal, entities, queries, generation);
         var local = hosting.isEmbedded()
-                ? new LocalClient(system, code.types(), new ClientWithLists(entities, journal.store()), all.http())
+                ? new LocalClient(
+                        system, code.types(), new ClientWithLists(entities, journal.store(), generation), all.http())
                 : null;
         if (local != null) termination.thenRun(local::close);
         var server = hosting.servesClients()
@@ -129,7 +143,8 @@ final class NodeStarter {
     }
 
     /** Serves operators, prepares the shutdown, starts the background work, and only then searches for the cluster. */
-    private Node join(NodeComponents node, ClusterEntry entry, ServedCode code, boolean hasIndexes) {
+    private Node join(
+            NodeComponents node, ClusterEntry entry, ServedCode code, StoreGeneration generation, boolean hasIndexes) {
         var system = node.system();
         var up = new CompletableFuture<Void>();
         var address = Cluster.get(system).selfMember().address().toString();
@@ -157,7 +172,7 @@ final class NodeStarter {
         tasks.whenAdmitted("consumer-start", () -> {
             up.complete(null);
             if (settings.runsConsumers())
-                tasks.consume(code, consumers, all.http().limits().idBytesMax(), shutdown);
+                tasks.consume(code, consumers, all.http().limits().idBytesMax(), generation, shutdown);
         });
         tasks.watchThisMachine();
         tasks.updateMetrics(readiness, positions);

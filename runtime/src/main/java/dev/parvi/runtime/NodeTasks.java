@@ -11,6 +11,7 @@ import dev.parvi.runtime.consumers.ConsumerLag;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.history.ClientWithLists;
+import dev.parvi.runtime.history.StoreGeneration;
 import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.runtime.watch.LocalNodes;
 import dev.parvi.runtime.watch.ProcessCrashDetector;
@@ -75,10 +76,18 @@ final class NodeTasks {
     }
 
     /** Starts the connectors, and then the consumers. */
-    void consume(ServedCode code, List<EventConsumer<?>> consumers, int idBytesMax, GracefulShutdown shutdown) {
-        var client = new ClientWithLists(node.entities(), node.store());
+    void consume(
+            ServedCode code,
+            List<EventConsumer<?>> consumers,
+            int idBytesMax,
+            StoreGeneration generation,
+            GracefulShutdown shutdown) {
+        var client = new ClientWithLists(node.entities(), node.store(), null);
         var connectors = code.connectors();
-        connectors.start(client, StoreOwnership.name(node.settings(), directory));
+        connectors.start(
+                client,
+                StoreOwnership.name(node.settings(), directory),
+                generation.role().join());
         var journal = EventStoreExtension.of(node.system());
         Supplier<CompletableFuture<Void>> stopConsumers = consumers.isEmpty()
                 ? () -> CompletableFuture.completedFuture(null)

@@ -11,11 +11,13 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.delivery.Purger;
+import dev.parvi.entity.lists.ListedEvent;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.outcomes.Owner;
 import dev.parvi.entity.outcomes.Sequencer;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.metrics.EntityMetrics.End;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.SnapshotRecord;
@@ -67,7 +69,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private final Watchers watchers = new Watchers();
     private final HistoryPurge purge = new HistoryPurge(this);
     private final IndexedEvents indexed;
-    private final Procedure<Object> onEventStored = event -> onEventStored();
+    private final Procedure<Object> onEventStored = this::onEventStored;
     private final RecoveryProgress recovered;
     private final LiveEntity live;
     /** The snapshots that wait until their events are stored. */
@@ -158,20 +160,21 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     private void onSnapshot(SnapshotOffer offer) {
         snapshotRevision = offer.metadata().sequenceNr();
-        live.onRestored(snapshotRevision);
         recovered.step(() -> pipeline.restore((SnapshotRecord) offer.snapshot()));
+        live.onRestored(Generations.shown(snapshotRevision, pipeline.version().generation()));
     }
 
     private void onRecovered() {
         var unreadable = recovered.unreadable();
         if (unreadable != null) quarantine(recovered.reason(), unreadable);
         var nanos = live.onRead(quarantined != null);
-        publish(pipeline.revision());
+        publish(pipeline.version().shownRevision());
         sequencer.onStored(pipeline.revision());
         if (quarantined != null) {
             node.quarantine().scheduleEnd(persistenceId, getContext());
             return;
         }
+        pipeline.useGeneration(node.generation());
         node.onRecovered(type, nanos);
         if (pipeline.isDeleted()) purge.begin();
         else if (live.storedRevision() - snapshotRevision >= node.settings().snapshotEvery()) save(pipeline.snapshot());
@@ -263,7 +266,9 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     @Override
     public Decision decide(PendingCommand pending) {
         try (var logged = LogContext.of(
-                persistenceId, pipeline.revision(), pending.command().trace())) {
+                persistenceId,
+                pipeline.version().shownRevision(),
+                pending.command().trace())) {
             pending.times().onDeciding(System.nanoTime());
             var decision = run(pending);
             pending.times().onDecided(System.nanoTime());
@@ -297,7 +302,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         var now = System.nanoTime();
         if (pending.decided(outcome, events).confirmsDeletion()) purge.confirm(pending);
         else send(pending, outcome);
-        node.count(pending, pipeline.revision(), now, log);
+        node.count(pending, pipeline.version().shownRevision(), now, log);
     }
 
     @Override
@@ -320,27 +325,28 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         stopIfSettled();
     }
 
-    private void onEventStored() {
-        publish(live.storedRevision() + 1);
+    private void onEventStored(Object stored) {
+        var event = stored instanceof ListedEvent listed ? listed.event() : (EventRecord) stored;
+        publish(Generations.shown(live.storedRevision() + 1, event.getGeneration()));
         if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) purge.begin();
         sequencer.onStored(live.storedRevision());
         if (snapshots != null && !snapshots.isEmpty() && snapshots.getFirst().getRevision() <= live.storedRevision())
             save(snapshots.removeFirst());
-        watchers.onStored(live.storedRevision(), this::sendHead);
+        watchers.onStored(live.shownRevision(), this::sendHead);
         stopIfSettled();
     }
 
-    private void publish(long stored) {
-        live.onStored(stored, pipeline.version(), pipeline.outcomesCount(), pipeline.oldestOutcomeMillis());
+    private void publish(long shownRevision) {
+        live.onStored(shownRevision, pipeline.version(), pipeline.outcomesCount(), pipeline.oldestOutcomeMillis());
     }
 
     private void onWatch(HeadWatch watch) {
-        if (isStopping || watch.beyond() < live.storedRevision()) sendHead(getSender());
+        if (isStopping || watch.beyond() < live.shownRevision()) sendHead(getSender());
         else watchers.add(getSender(), watch, System.currentTimeMillis());
     }
 
     private void sendHead(ActorRef to) {
-        to.tell(new HeadWatch.Reply(type, id, live.storedRevision()), getSelf());
+        to.tell(new HeadWatch.Reply(type, id, live.shownRevision()), getSelf());
     }
 
     private void onUnreadable(UnreadableCommand command) {

@@ -3,6 +3,7 @@ package dev.parvi.sharding;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.entity.CommandPipeline.Version;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.LiveView.Phase;
 import dev.parvi.sharding.explain.CommandTimes;
@@ -26,6 +27,7 @@ final class LiveEntity {
     private long recoveryNanos;
     private long restoredRevision;
     private volatile long revision;
+    private volatile long generation;
     private boolean isAnswering;
     private @Nullable Version<?, ?> version;
     private int outcomes;
@@ -44,6 +46,11 @@ final class LiveEntity {
     /** Returns the revision of the last stored event. */
     long storedRevision() {
         return revision;
+    }
+
+    /** Returns the revision of the last stored event as clients see it. */
+    long shownRevision() {
+        return Generations.shown(revision, generation);
     }
 
     ActorRef actor() {
@@ -66,7 +73,7 @@ final class LiveEntity {
         throughShardNanos = nowNanos;
     }
 
-    /** Records that recovery started from a snapshot. */
+    /** Records that recovery started from the snapshot with this shown revision. */
     synchronized void onRestored(long snapshotRevision) {
         restoredRevision = snapshotRevision;
     }
@@ -111,12 +118,13 @@ final class LiveEntity {
      * Records that an event was stored, or that the recovery has read all events. Must be called before any caller learns of that event:
      * from then on, no query may be answered from an earlier state.
      *
-     * @param storedRevision the revision of the last stored event
+     * @param shownRevision the revision of the last stored event, as clients see it
      * @param now the state after all decisions
      * @param oldestMillis the time of the oldest outcome in memory, in milliseconds since 1970; 0 if there is none
      */
-    synchronized void onStored(long storedRevision, Version<?, ?> now, int outcomesRemembered, long oldestMillis) {
-        revision = storedRevision;
+    synchronized void onStored(long shownRevision, Version<?, ?> now, int outcomesRemembered, long oldestMillis) {
+        revision = Generations.stored(shownRevision);
+        generation = Generations.of(shownRevision);
         version = now;
         outcomes = outcomesRemembered;
         oldestOutcomeMillis = oldestMillis;
@@ -155,7 +163,7 @@ final class LiveEntity {
                 .setSince(now.timeOf(startedNanos))
                 .setRecovery(Durations.fromNanos(isRecovering ? now.nanos() - startedNanos : recoveryNanos))
                 .setRestoredRevision(restoredRevision)
-                .setRevision(revision)
+                .setRevision(shownRevision())
                 .setStateBytes(stateBytes)
                 .setMailbox(waiting())
                 .setCommands(commands.count())

@@ -51,7 +51,7 @@ final class LocalQueries {
 
     private CommandOutcome answer(PendingCommand pending, Version<?, ?> version, LiveEntity entity) {
         var query = pending.command();
-        try (var logged = LogContext.of(entity.name(), version.revision(), query.trace())) {
+        try (var logged = LogContext.of(entity.name(), version.shownRevision(), query.trace())) {
             pending.times().onDeciding(System.nanoTime());
             node.running().onBegun(pending);
             var outcome = version.answer(query, Instant.now());
@@ -59,7 +59,7 @@ final class LocalQueries {
             pending.times().onDecided(end);
             pending.report(outcome, log);
             node.onAnswered(pending, entity, outcome, end);
-            node.count(pending, version.revision(), end, log);
+            node.count(pending, version.shownRevision(), end, log);
             return outcome;
         } finally {
             node.running().onEnded(pending);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +32,7 @@ final class NodeEntities {
     private final CommandPipeline.Archive archive;
     private final DeliveryStore store;
     private final Ownership ownership;
+    private final LongSupplier generation;
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
     private final ConcurrentHashMap<String, EntityMetrics> metrics = new ConcurrentHashMap<>();
@@ -39,13 +41,19 @@ final class NodeEntities {
     private final LongAdder recovered = new LongAdder();
     private final LongAdder unstored = new LongAdder();
 
-    NodeEntities(ShardingSettings settings, CommandPipeline.Archive archive, DeliveryStore store, Ownership ownership) {
+    NodeEntities(
+            ShardingSettings settings,
+            CommandPipeline.Archive archive,
+            DeliveryStore store,
+            Ownership ownership,
+            LongSupplier generation) {
         this.store = store;
         this.settings = settings;
         this.throughShardEveryNanos = settings.passivateAfter().toNanos() / THROUGH_SHARD_FRACTION;
         this.nanosPerRecovery = settings.passivateAfter().toNanos() / settings.liveEntitiesMax();
         this.archive = archive;
         this.ownership = ownership;
+        this.generation = generation;
         this.running = new RunningCode(this::metrics, settings.slowAfter());
         this.quarantine = new Quarantine(settings.quarantineRetry());
     }
@@ -60,6 +68,11 @@ final class NodeEntities {
 
     DeliveryStore store() {
         return store;
+    }
+
+    /** Returns the generation of the store. It is known once an entity has recovered. */
+    long generation() {
+        return generation.getAsLong();
     }
 
     /** Returns whether {@link #ifOwner} has nothing to wait for. */

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
@@ -77,6 +78,7 @@ public final class ShardedEntities implements EntityClient {
      *
      * @param archive reads the outcomes that entities no longer keep in memory
      * @param store keeps the outcomes of consumers' commands
+     * @param generation that of the store. An entity asks for it when it has recovered
      */
     public static ShardedEntities start(
             ActorSystem system,
@@ -84,8 +86,9 @@ public final class ShardedEntities implements EntityClient {
             ShardingSettings settings,
             CommandPipeline.Archive archive,
             DeliveryStore store,
-            Ownership ownership) {
-        var node = new NodeEntities(settings, archive, store, ownership);
+            Ownership ownership,
+            LongSupplier generation) {
+        var node = new NodeEntities(settings, archive, store, ownership, generation);
         entities.forEach(entity -> EntityRegistry.ID.get(system).add(entity.type()));
         var regions = entities.stream()
                 .collect(Collectors.toUnmodifiableMap(
@@ -211,7 +214,7 @@ public final class ShardedEntities implements EntityClient {
     }
 
     /**
-     * Completes with the revision of the last stored event of the entity when it is greater than {@code beyond}. Completes with the last
+     * Completes with the shown revision of the last stored event of the entity when it is greater than {@code beyond}. Completes with the last
      * known revision if the time limit is reached, the entity moves, or there is no reply. Loads the entity and keeps it in memory.
      */
     public CompletableFuture<Long> awaitHead(EntityType<?, ?> type, String id, long beyond, Duration atMost) {

@@ -57,7 +57,8 @@ class ShardedEntitiesTest {
                 ShardingSettings.from(SYSTEM.settings().config()),
                 (entity, key) -> CompletableFuture.completedFuture(Optional.empty()),
                 WithoutConsumers.STORE,
-                Ownership.ALWAYS);
+                Ownership.ALWAYS,
+                () -> 0);
     }
 
     @BeforeAll
@@ -186,7 +187,8 @@ class ShardedEntitiesTest {
                 ShardingSettings.from(SYSTEM.settings().config()),
                 (entity, key) -> CompletableFuture.completedFuture(Optional.empty()),
                 WithoutConsumers.STORE,
-                Ownership.ALWAYS);
+                Ownership.ALWAYS,
+                () -> 0);
 
         assertThat(nobody.ask(command("a", "Add", 1, "")).join()).isInstanceOf(NotServing.class);
     }

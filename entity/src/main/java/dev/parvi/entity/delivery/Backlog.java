@@ -1,5 +1,6 @@
 package dev.parvi.entity.delivery;
 
+import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.ConsumerPosition;
 import java.util.HashMap;
 import java.util.Map;
@@ -57,8 +58,13 @@ record Backlog(String unknown, Map<String, Long> first) {
     }
 
     /** Returns why the event may be unhandled, as the rest of a sentence about the consumer. Returns an empty string if it is handled. */
-    String waitsFor(String entity, long revision) {
+    CompletableFuture<String> waitsFor(Logs logs, String entity, long revision) {
         var unhandled = first.getOrDefault(entity, Long.MAX_VALUE);
-        return unhandled <= revision ? "has not handled revision " + unhandled + " of " + entity : unknown;
+        if (unhandled > revision) return CompletableFuture.completedFuture(unknown);
+        return logs.read(entity, unhandled, unhandled, 1)
+                .handle((read, failure) -> failure != null || read.isEmpty()
+                        ? unhandled
+                        : read.get(0).shownRevision())
+                .thenApply(shown -> "has not handled revision " + shown + " of " + entity);
     }
 }

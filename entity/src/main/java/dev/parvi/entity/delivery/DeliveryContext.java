@@ -63,8 +63,8 @@ public final class DeliveryContext implements EventContext {
         this.stored = stored;
         this.client = client;
         this.idBytesMax = idBytesMax;
-        this.origin = Origin.ofEvent(consumer.name(), stored.revision(), stored.log());
-        this.scheduled = new ScheduledCommands(consumer.name(), stored.log(), stored.revision(), this::toSchedule);
+        this.origin = Origin.ofEvent(consumer.name(), stored.shownRevision(), stored.log());
+        this.scheduled = new ScheduledCommands(consumer.name(), stored, this::toSchedule);
     }
 
     /** Calls the consumer on this thread. Throws what its method throws, which also fails the {@link #end}. */
@@ -116,7 +116,7 @@ public final class DeliveryContext implements EventContext {
 
     @Override
     public long revision() {
-        return stored.revision();
+        return stored.shownRevision();
     }
 
     @Override

@@ -322,8 +322,12 @@ final class DueTimers {
         private void send(Tick now) throws InvalidProtocolBufferException {
             var stored = CommandEnvelopes.in(timer);
             var clock = Instant.ofEpochMilli(now.millis());
+            // Timers without an origin are from earlier releases, and so from before any restore.
+            var origin = stored.getOrigin().isEmpty()
+                    ? Origin.ofEvent(consumer, timer.revision(), timer.entity())
+                    : new Origin(stored.getOrigin());
             var opened = CommandEnvelopes.open(stored, host::type)
-                    .withOrigin(Origin.ofEvent(consumer, timer.revision(), timer.entity()))
+                    .withOrigin(origin)
                     .withDeadline(clock.plus(RetryPolicy.ATTEMPT_MAX));
             times = CommandEnvelopes.timesOf(stored);
             var sent = times == null ? opened : times.latest(opened, clock);

@@ -217,8 +217,12 @@ final class Lanes {
         hasChanged = true;
         if (failure != null || lane.isEmpty()) ofPage.remove(lane);
         if (failure != null) {
+            var event = lane.first();
+            var shown = event == null ? lane.next() : event.shownRevision();
             lane.onFailed(failure, consumer instanceof Purger, now);
-            if (isHeld(lane)) host.observer().onFailed(lane.toStored(), failure);
+            if (isHeld(lane))
+                host.observer()
+                        .onFailed(lane.toStored().toBuilder().setRevision(shown).build(), failure);
         } else if (lane.isEmpty()) {
             all.remove(lane.entity());
             handled.put(lane.entity(), lane.next() - 1);

@@ -6,6 +6,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.outcomes.OutcomeLog;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ final class Purge {
     private final String type;
     private final String entity;
     private final long tombstone;
+    private final long shownTombstone;
 
     /** Each step waits for the one before, so the maps need no lock. */
     private final Map<String, CompletableFuture<Backlog>> backlogs = new HashMap<>();
@@ -40,11 +42,12 @@ final class Purge {
     private final Map<String, CompletableFuture<List<String>>> consumers = new HashMap<>();
     private volatile @Nullable OutcomeLog log;
 
-    Purge(DeliveryStore store, String type, String entity, long tombstone) {
+    Purge(DeliveryStore store, String type, String entity, long shownTombstone) {
         this.store = store;
         this.type = type;
         this.entity = entity;
-        this.tombstone = tombstone;
+        this.tombstone = Generations.stored(shownTombstone);
+        this.shownTombstone = shownTombstone;
     }
 
     /** Fails with {@link Withheld} if a consumer still needs the data, unless it is forced. */
@@ -62,7 +65,7 @@ final class Purge {
                         })
                         .thenCompose(done -> store.erase(entity, tombstone - 1))
                         .thenCompose(done ->
-                                inTurn(receivers, consumer -> StepLog.erase(store, consumer, entity, tombstone))));
+                                inTurn(receivers, consumer -> StepLog.erase(store, consumer, entity, shownTombstone))));
     }
 
     /** Earlier releases have stored the outcomes of consumers' commands only with the events. */
@@ -89,8 +92,8 @@ final class Purge {
         var worker = store.workerOf(source);
         return backlogs.computeIfAbsent(
                         consumer + "/" + worker, first -> Backlog.read(store, consumer, entityType, worker))
-                .thenAccept(backlog -> {
-                    var reason = backlog.waitsFor(source, revision);
+                .thenCompose(backlog -> backlog.waitsFor(store, source, revision))
+                .thenAccept(reason -> {
                     if (!reason.isEmpty())
                         throw new Withheld("the purge waits for the consumer " + consumer + ", which " + reason);
                 });
@@ -103,7 +106,11 @@ final class Purge {
         if (!event.matches() || code.equals(Rejection.Code.DELETED.name())) return DONE;
         return consumersOf(event.group(4))
                 .thenCompose(declared -> declared.contains(event.group(1))
-                        ? require(event.group(1), event.group(4), event.group(3), Long.parseLong(event.group(2)))
+                        ? require(
+                                event.group(1),
+                                event.group(4),
+                                event.group(3),
+                                Generations.stored(Long.parseLong(event.group(2))))
                         : DONE);
     }
 

@@ -7,6 +7,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.delivery.Schedule.Change;
 import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.PlannedStep;
 import dev.parvi.protobuf.StepResult;
 import dev.parvi.protobuf.TimerChange;
@@ -41,6 +42,10 @@ final class ScheduledCommands {
     private final String consumer;
     private final String entity;
     private final long revision;
+
+    /** The revision in keys and names, which must differ from those of lost events. */
+    private final long shownRevision;
+
     private final BiFunction<EntityCommand, String, EntityCommand> withKey;
 
     /** By the stored name of the timer. Null cancels it. */
@@ -51,11 +56,11 @@ final class ScheduledCommands {
     /**
      * @param withKey returns a command with this idempotency key, unless the consumer has chosen one. Throws if the command is invalid
      */
-    ScheduledCommands(
-            String consumer, String entity, long revision, BiFunction<EntityCommand, String, EntityCommand> withKey) {
+    ScheduledCommands(String consumer, Logs.Entry event, BiFunction<EntityCommand, String, EntityCommand> withKey) {
         this.consumer = consumer;
-        this.entity = entity;
-        this.revision = revision;
+        this.entity = event.log();
+        this.revision = event.revision();
+        this.shownRevision = event.shownRevision();
         this.withKey = withKey;
     }
 
@@ -218,7 +223,7 @@ final class ScheduledCommands {
      * it just as it is due, the two must not both take effect for that time.
      */
     private String keyOf(String name, Scheduled scheduled) {
-        return consumer + "/" + (scheduled.times == null ? revision : 0) + "@" + name.length() + "/" + entity + "/"
+        return consumer + "/" + (scheduled.times == null ? shownRevision : 0) + "@" + name.length() + "/" + entity + "/"
                 + name;
     }
 
@@ -235,7 +240,7 @@ final class ScheduledCommands {
     private synchronized String nextName(EntityCommand command, Set<String> used) {
         var receiver = command.entity();
         while (true) {
-            var name = UNNAMED + revision + "." + unnamed.merge(receiver, 1, Integer::sum) + "."
+            var name = UNNAMED + shownRevision + "." + unnamed.merge(receiver, 1, Integer::sum) + "."
                     + Long.toHexString(hash(receiver));
             if (!used.contains(name) && !changes.containsKey(name)) return name;
         }

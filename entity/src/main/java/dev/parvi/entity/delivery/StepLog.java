@@ -53,7 +53,7 @@ public final class StepLog {
         this.isForced = isForced;
         this.host = host;
         this.log = name(consumer, event.log());
-        this.revision = Long.toString(event.revision());
+        this.revision = Long.toString(event.shownRevision());
         this.isTombstone = CommandPipeline.isTombstone(event.event());
     }
 
@@ -96,7 +96,7 @@ public final class StepLog {
                         }));
     }
 
-    /** Removes the steps of the events before a tombstone, which can still be delivered again. */
+    /** Removes the steps of the events before the tombstone with this shown revision, which can still be delivered again. */
     static CompletableFuture<Void> erase(Logs logs, String consumer, String entity, long tombstone) {
         var log = name(consumer, entity);
         return logs.head(log)

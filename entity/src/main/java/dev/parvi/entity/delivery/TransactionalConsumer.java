@@ -34,6 +34,9 @@ public interface TransactionalConsumer {
          */
         TopicMark resume(TopicMark mark);
 
+        /** Reports that the worker has read all events. Any that an earlier session has handled, and that it did not get, are lost. Must not block. */
+        default void onFeedEnd() {}
+
         /**
          * Returns the mark to store with the next position. Throws an exception if it is not certain which events were handled.
          *

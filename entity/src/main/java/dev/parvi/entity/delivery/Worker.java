@@ -254,6 +254,7 @@ public final class Worker {
             lanes.offer(page, now);
             cursor = page.next();
             if (page.isLast()) timers.onFeedEnd(begun, page.delayMillis());
+            if (page.isLast() && page.delayMillis() == 0) session.onFeedEnd();
             step = new Deliveries(now.after(SLOW), later -> finishPage(page.isLast(), later));
         }
 

@@ -60,7 +60,7 @@ public interface WorkerHost {
     interface Observer {
         default void onHandled() {}
 
-        /** @param held the state of the entity after the failure */
+        /** @param held the state of the entity after the failure, with the shown revision of its event */
         default void onFailed(HeldEntity held, Throwable failure) {}
 
         /** Reports the first answer to a command that its entity has rejected. */

@@ -95,6 +95,9 @@ final class FinalOutcomes<P> {
         var intent = read.last().getEventsList();
         var before = pipeline.version();
         if (intent.isEmpty() || read.last().getRevision() != before.revision()) return true;
+        // The intent is from before a restore. Its owner cannot append any more, and lost events may have had its
+        // revisions.
+        if (intent.get(0).getGeneration() < pipeline.nextGeneration()) return true;
         try {
             for (var event : intent) pipeline.replay(event, pipeline.revision() + 1);
         } catch (CommandPipeline.Unreplayable newer) {
@@ -214,7 +217,7 @@ final class FinalOutcomes<P> {
             if (!intent.isEmpty()) return false;
             var record = outcome instanceof CommandOutcome.Completed completed
                     ? OutcomeRecords.of(command, completed.reply(), completed.revision(), owner.now())
-                    : OutcomeRecords.of(command, (Rejection) outcome, before.revision(), owner.now());
+                    : OutcomeRecords.of(command, (Rejection) outcome, before.shownRevision(), owner.now());
             outcomes.add(pipeline.isDeleted() ? OutcomeRecords.erased(record) : record);
             bytes += record.getSerializedSize();
             unstored.add(new Answer<>(pending, outcome));

@@ -3,6 +3,7 @@ package dev.parvi.entity.outcomes;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.parvi.entity.MessageBytes;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.EventRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +47,11 @@ public interface Logs {
 
     /** A stored event. It has no type if it is unreadable. */
     record Entry(String log, long revision, EventRecord event) {
+        /** Returns the revision that clients, consumers and other systems see. */
+        public long shownRevision() {
+            return Generations.shown(revision, event.getGeneration());
+        }
+
         /** Returns whether the event has a message of this type. */
         public boolean has(Message prototype) {
             return event.getType().equals(prototype.getDescriptorForType().getFullName());

@@ -122,7 +122,7 @@ public final class Sequencer<P> {
     private void onFound(String key, @Nullable Optional<OutcomeRecord> found) {
         if (found != null
                 && found.isPresent()
-                && found.get().getRevision() > pipeline.revision()
+                && found.get().getRevision() > pipeline.version().shownRevision()
                 && lookUps().containsKey(key)) {
             // An append of an earlier owner, whose answer was lost, has arrived after the recovery.
             owner.fail(new NotServing("the store has events that this copy of the entity lacks"));

@@ -19,7 +19,7 @@
  *
  * <p>An intent is open while the entity is at its revision: its owner may still append the events. Another owner cannot prevent this, so it
  * appends the same events itself before it decides anything. One of the two appends is stored. If a client's events take the revision first, the
- * intent is void, and the command has no outcome yet. Only the last entry of the log can be open, because each owner settles it before it adds one.
+ * intent is void, and the command has no outcome yet. A restore makes it void too. Only the last entry of the log can be open, because each owner settles it before it adds one.
  */
 @NullMarked
 package dev.parvi.entity.outcomes;

@@ -29,6 +29,11 @@ public final class Generations {
         return generation * REVISIONS_EACH + stored;
     }
 
+    /** Returns whether an event at this place can be shown in this generation. */
+    public static boolean fits(long stored, long generation) {
+        return generation == 0 || stored < REVISIONS_EACH;
+    }
+
     /** Returns the generation of a revision that was shown. */
     public static long of(long shown) {
         return shown < FIRST * REVISIONS_EACH ? 0 : shown / REVISIONS_EACH;

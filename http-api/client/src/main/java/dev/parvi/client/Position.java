@@ -21,8 +21,11 @@ interface Position<E> {
      */
     Event<E> read(SseParser.Frame frame);
 
-    /** The position in the events of one entity, whose revisions are consecutive. */
+    /** The position in the events of one entity, whose revisions are consecutive except after a restore. */
     final class InEntity<E extends Message> implements Position<E> {
+        /** A restore adds a multiple of this to the revisions of later events. */
+        private static final long RESTORE_STEP = 1_000_000_000;
+
         private final String path;
         private final Reader<E> reader;
         private long revision;
@@ -48,8 +51,10 @@ interface Position<E> {
             var event = reader.read(frame.data(), "");
             var next = event.revision();
             // If the first events were deleted, a history starts with the first remaining one. After a deletion,
-            // earlier events no longer exist. Only in these cases may revisions be missing.
-            var mayHaveGap = revision == 0 || event.isDeleted();
+            // earlier events no longer exist. Only in these cases may events be missing.
+            var followsRestore =
+                    next / RESTORE_STEP > revision / RESTORE_STEP && next % RESTORE_STEP <= revision % RESTORE_STEP + 1;
+            var mayHaveGap = revision == 0 || event.isDeleted() || followsRestore;
             if (next <= revision || next > revision + 1 && !mayHaveGap)
                 throw NodeJson.foreign("revision " + next + " of " + event.id() + " came after " + revision
                         + (next > revision

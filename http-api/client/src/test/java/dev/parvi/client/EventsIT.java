@@ -108,6 +108,20 @@ final class EventsIT {
     }
 
     @Test
+    void revisions_may_jump_after_a_restore_unless_events_are_missing() {
+        var second = 500_000_000_000_002L;
+        var fourth = 600_000_000_000_004L;
+        try (var server = HostileServer.playing(
+                        stream(SOON, event(1)), stream(SOON, event(second)), openStream(SOON, event(fourth)));
+                var parvi = ParviClient.connect(server.url())) {
+            var seen = follow(parvi, 0);
+
+            assertThat(seen.failure().join()).hasMessageContaining(fourth + " of alice came after " + second);
+            assertThat(revisions(seen)).containsExactly(1L, second);
+        }
+    }
+
+    @Test
     void events_before_a_deletion_may_be_missing() {
         var tombstone =
                 "id: 9\ndata: {\"revision\":\"9\",\"time\":\"2026-07-01T09:30:00Z\",\"method\":\".Delete\",\"deleted\":true}\n\n";

@@ -9,7 +9,7 @@ import java.util.List;
 final class HistoryPaths {
     private static final String OF_ONE = "Events of an entity";
     private static final String ABOUT_ONE =
-            "The events after a revision, in order and without gaps. With `Accept: text/event-stream`, new events follow as"
+            "The events after a revision, each once and in order. With `Accept: text/event-stream`, new events follow as"
                     + " server-sent events. Their ids are revisions, so a reconnecting client misses nothing.";
     private static final String STREAM = "text/event-stream";
     private static final String METHOD = "method";
@@ -145,7 +145,8 @@ final class HistoryPaths {
         var properties = new JsonObject()
                 .put(
                         "revision",
-                        text("The number of events that the snapshot includes.").put("pattern", "^[0-9]+$"))
+                        text("The revision of the last event that the snapshot includes.")
+                                .put("pattern", "^[0-9]+$"))
                 .put("snapshot", calls.of(query.reply().getDescriptorForType()))
                 .put(UNREADABLE, unreadable("snapshot"));
         return new JsonObject()

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface EntityHistory {
     /**
-     * Returns at most {@code max} events after a revision, in order and without gaps except for deleted events. Long events can end the
-     * list earlier; it is empty only at the end of the history.
+     * Returns at most {@code max} events after a revision, in order, and leaves out only deleted events. The revision may be that of an event
+     * that a restore has lost. Long events can end the list earlier; it is empty only at the end of the history.
      */
     CompletableFuture<List<PastEvent>> read(EntityType<?, ?> type, String id, long beyond, int max);
 

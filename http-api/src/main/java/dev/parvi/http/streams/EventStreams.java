@@ -22,7 +22,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Serves events as pages and as {@code text/event-stream} streams, as defined by the HTML standard. A stream contains every event after a
- * revision once, in order and without gaps, even if the entity moves to another node, because events are read from the journal.
+ * revision once and in order, even if the entity moves to another node, because events are read from the journal.
  */
 public final class EventStreams {
     private static final Duration RETRY = Duration.ofSeconds(1);

@@ -157,8 +157,8 @@ final class Follower {
         synchronized (this) {
             for (var frame : frames) {
                 var last = latest.peekLast();
-                // The events between were deleted. The kept events must not have a gap, and a tombstone invalidates all
-                // events before it.
+                // The events between were deleted, or the store was restored. The kept events must not have a gap,
+                // and a tombstone invalidates all events before it.
                 if (frame.isTombstone || last != null && frame.revision != last.revision + 1) {
                     latest.clear();
                     latestBytes = 0;

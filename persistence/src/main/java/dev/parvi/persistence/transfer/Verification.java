@@ -2,6 +2,7 @@ package dev.parvi.persistence.transfer;
 
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.util.BoundedMaps;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
@@ -130,7 +131,7 @@ public final class Verification {
 
         /** A client and a consumer may use the same key. */
         private void checkOnce(long revision, OutcomeRecord outcome) {
-            if (outcome.getRevision() != revision)
+            if (Generations.stored(outcome.getRevision()) != revision)
                 report(extent.entity(), revision, "carries an outcome of revision " + outcome.getRevision());
             var key = outcome.getIdempotencyKey();
             Long earlier = null;

@@ -116,6 +116,15 @@ class FinalOutcomesTest {
     }
 
     @Test
+    void an_intent_from_before_a_restore_does_not_get_a_lost_revision() {
+        node.add("a", 100);
+        var unused = new LedgerCopy(node.store, "a").submit(TAKE);
+        var restored = new LedgerCopy(node.store, "a").inGeneration(500_000);
+
+        assertThat(restored.ask(TAKE)).isEqualTo(new Completed(500_000_000_000_002L, total(30), false));
+    }
+
+    @Test
     void an_intent_is_void_if_a_client_takes_its_revision() {
         node.add("a", 100);
         var paused = new LedgerCopy(node.store, "a");

@@ -46,6 +46,11 @@ final class LedgerCopy implements Owner<LedgerCopy.Call>, CommandPipeline.Archiv
         sequencer.onStored(pipeline.revision());
     }
 
+    LedgerCopy inGeneration(long generation) {
+        pipeline.useGeneration(generation);
+        return this;
+    }
+
     /** Returns the outcome after all appends. */
     CommandOutcome ask(EntityCommand command) {
         var answer = submit(command);

@@ -176,6 +176,11 @@ final class EventTransactions implements TransactionalConsumer.Session {
     }
 
     @Override
+    public void onFeedEnd() {
+        written.onFeedEnd();
+    }
+
+    @Override
     public TopicMark mark(Collection<HeldEntity> held) {
         transaction.lock();
         try {

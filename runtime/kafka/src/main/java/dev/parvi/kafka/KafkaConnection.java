@@ -7,6 +7,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.ExternalMessages;
 import dev.parvi.http.HttpSettings;
+import dev.parvi.protobuf.StoreRole;
 import dev.parvi.runtime.code.Connector;
 import dev.parvi.tasks.Daemons;
 import java.util.ArrayList;
@@ -89,14 +90,14 @@ final class KafkaConnection implements Connector.Connection {
     }
 
     @Override
-    public void start(EntityClient entities, String cluster) {
+    public void start(EntityClient entities, String cluster, StoreRole store) {
         this.cluster = settings.group().isEmpty() ? cluster : settings.group();
         var group = settings.group().isEmpty() ? "parvi-" + cluster : settings.group();
         if (check == null) check = new KafkaCheck(settings, properties, group);
         if (mappings.isEmpty() || receiver != null) return;
         var sender = new RecordSender(mappings, entities, handlers, callbacks);
         receiver = RecordReceiver.start(
-                () -> new Membership(new KafkaConsumer<>(properties.ofConsumer(group)), deadLetters(), sender));
+                () -> new Membership(new KafkaConsumer<>(properties.ofConsumer(group)), deadLetters(), sender, store));
     }
 
     /** Returns the writer for the dead letters of each topic. */

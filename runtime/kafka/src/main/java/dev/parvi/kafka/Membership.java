@@ -2,6 +2,7 @@ package dev.parvi.kafka;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.parvi.protobuf.StoreRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,6 +45,7 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
     private final Consumer<byte[], byte[]> consumer;
     private final Map<String, DeadLetters> deadLetters;
     private final RecordSender sender;
+    private final GroupOffsets offsets;
     private final Map<TopicPartition, Batch> batches = new HashMap<>();
     /** The finished batches whose dead letters are not written yet. Their partitions wait, and nothing else does. */
     private final Map<TopicPartition, RejectedBatch> rejected = new HashMap<>();
@@ -51,10 +53,15 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
     private volatile long ownerSince = System.nanoTime() - OWNED.toNanos();
 
     /** @param deadLetters the writer for each topic of the sender */
-    Membership(Consumer<byte[], byte[]> consumer, Map<String, DeadLetters> deadLetters, RecordSender sender) {
+    Membership(
+            Consumer<byte[], byte[]> consumer,
+            Map<String, DeadLetters> deadLetters,
+            RecordSender sender,
+            StoreRole store) {
         this.consumer = consumer;
         this.deadLetters = deadLetters;
         this.sender = sender;
+        this.offsets = new GroupOffsets(consumer, store);
         consumer.subscribe(sender.mappings().keySet(), this);
     }
 
@@ -65,6 +72,7 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
         var begun = new ArrayList<Batch>();
         received.nextOffsets().forEach((partition, next) -> {
             var batch = new Batch(received.records(partition), next);
+            offsets.onReceived(partition, batch);
             batches.put(partition, batch);
             begun.add(batch);
         });
@@ -120,7 +128,9 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
         only(finished, batch -> !batch.deadLetters().isEmpty()).forEach((partition, batch) -> {
             batches.remove(partition);
             var writer = requireNonNull(deadLetters.get(partition.topic()));
-            rejected.put(partition, new RejectedBatch(partition, batch, writer, consumer));
+            rejected.put(
+                    partition,
+                    new RejectedBatch(partition, batch, offsets.toCommit(partition, batch.next()), writer, consumer));
         });
     }
 
@@ -134,7 +144,7 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
     private boolean commit(Map<TopicPartition, Batch> some, Function<Batch, OffsetAndMetadata> offset) {
         var begin = System.nanoTime();
         try {
-            consumer.commitSync(offsets(some, offset), COMMIT_MAX);
+            consumer.commitSync(toCommit(some, offset), COMMIT_MAX);
             ownerSince = begin;
             return true;
         } catch (RetriableException | CommitFailedException | RebalanceInProgressException rebalancing) {
@@ -142,15 +152,17 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
         }
     }
 
-    private static Map<TopicPartition, OffsetAndMetadata> offsets(
+    private Map<TopicPartition, OffsetAndMetadata> toCommit(
             Map<TopicPartition, Batch> some, Function<Batch, OffsetAndMetadata> offset) {
-        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
-        some.forEach((partition, batch) -> offsets.put(partition, offset.apply(batch)));
-        return offsets;
+        var all = new HashMap<TopicPartition, OffsetAndMetadata>();
+        some.forEach((partition, batch) -> all.put(partition, offsets.toCommit(partition, offset.apply(batch))));
+        return all;
     }
 
     @Override
-    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
+    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+        offsets.onAssigned(partitions);
+    }
 
     /** Another node gets the partitions when this method has returned. */
     @Override

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 
@@ -17,6 +18,7 @@ final class RejectedBatch {
 
     private final TopicPartition partition;
     private final Batch batch;
+    private final OffsetAndMetadata next;
     private final DeadLetters writer;
     private final Consumer<?, ?> consumer;
     private CompletableFuture<Void> attempt;
@@ -24,9 +26,15 @@ final class RejectedBatch {
     private String failure = "";
 
     /** Begins the first attempt. */
-    RejectedBatch(TopicPartition partition, Batch batch, DeadLetters writer, Consumer<?, ?> consumer) {
+    RejectedBatch(
+            TopicPartition partition,
+            Batch batch,
+            OffsetAndMetadata next,
+            DeadLetters writer,
+            Consumer<?, ?> consumer) {
         this.partition = partition;
         this.batch = batch;
+        this.next = next;
         this.writer = writer;
         this.consumer = consumer;
         this.attempt = write();
@@ -34,7 +42,7 @@ final class RejectedBatch {
     }
 
     private CompletableFuture<Void> write() {
-        return writer.write(batch.deadLetters(), Map.of(partition, batch.next()), consumer.groupMetadata());
+        return writer.write(batch.deadLetters(), Map.of(partition, next), consumer.groupMetadata());
     }
 
     /** Returns the last attempt. */
@@ -58,7 +66,7 @@ final class RejectedBatch {
     private boolean retry() {
         try {
             var committed = consumer.committed(Set.of(partition), LOOK_UP_MAX).get(partition);
-            if (committed != null && committed.offset() == batch.next().offset()) return true;
+            if (committed != null && committed.offset() == next.offset()) return true;
             attempt = write();
         } catch (RetriableException unknown) {
             // It is looked up again after the pause.

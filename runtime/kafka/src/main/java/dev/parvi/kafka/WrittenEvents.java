@@ -2,6 +2,7 @@ package dev.parvi.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.TopicMark;
 import java.time.Duration;
@@ -35,13 +36,14 @@ final class WrittenEvents implements AutoCloseable {
     private final String worker;
     private final KafkaConsumer<byte[], byte[]> reader;
 
-    /** The last revision by entity. */
+    /** The last shown revision by entity. After a restore, it may be that of a lost event: new events have greater ones. */
     private final Map<String, Long> revisions = new HashMap<>();
     /** The entities whose last revision was written by an earlier session, and was not delivered again yet. */
     private final Set<String> expected = new HashSet<>();
     /** The offset after the last record of the worker, or a later one, by partition. */
     private final Map<Integer, Long> ends = new HashMap<>();
 
+    private volatile boolean isAtFeedEnd;
     private long advancedNanos = System.nanoTime() - ADVANCED_EVERY.toNanos();
 
     /** @param properties those of a consumer that reads the topic */
@@ -140,16 +142,22 @@ final class WrittenEvents implements AutoCloseable {
         revisions.merge(entity(event), revision(event), Math::max);
     }
 
+    /** Expects no more events. Those that a restore has lost would stay in all later marks. */
+    void onFeedEnd() {
+        isAtFeedEnd = true;
+    }
+
     /**
      * Returns the mark for the next position.
      *
      * @param held the entities whose events from a revision on are not covered by this position
      */
     synchronized TopicMark mark(Collection<HeldEntity> held) {
+        if (isAtFeedEnd) expected.clear();
         var uncovered = held.stream().collect(Collectors.toMap(HeldEntity::getEntity, HeldEntity::getRevision));
         revisions.entrySet().removeIf(last -> {
             var from = uncovered.get(last.getKey());
-            return from == null ? !expected.contains(last.getKey()) : last.getValue() < from;
+            return from == null ? !expected.contains(last.getKey()) : Generations.stored(last.getValue()) < from;
         });
         expected.retainAll(revisions.keySet());
         return mark();

@@ -18,6 +18,9 @@
  * a rejection, so a record that is received again stays rejected. No command of a batch may run after another node has received the partition.
  * Commands therefore have a deadline and are only sent for some seconds after a commit, which proves that the node still owns the partition.
  *
+ * <p><b>Restores.</b> New events have greater revisions than the lost ones in a topic, so they are not skipped. A committed offset names the
+ * generation of the store. In another one, its partition is read again from before the loss ({@code OffsetHistory}).
+ *
  * <p><b>Failures.</b> Each client of Kafka is created by the work that retries, and is replaced after a failure: its constructor resolves names
  * and reads secrets, and some failures are permanent for it. Only the consumer stays during a rebalance, because leaving would cause the next.
  */

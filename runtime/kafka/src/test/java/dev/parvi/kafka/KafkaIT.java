@@ -15,6 +15,7 @@ import dev.parvi.entity.delivery.TransactionalConsumer;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.http.tls.CertificateAuthority;
 import dev.parvi.node.ParviNode;
+import dev.parvi.protobuf.StoreRole;
 import dev.parvi.samples.bank.Account;
 import dev.parvi.samples.bank.AccountClient;
 import dev.parvi.samples.bank.DepositRequest;
@@ -236,7 +237,7 @@ class KafkaIT {
         var entities = InMemoryEntities.of(Clock.systemUTC(), new Account());
         var connection = connect("in = [" + deposits("bad") + ", " + deposits("good") + "]");
         try {
-            connection.start(entities, "letters");
+            connection.start(entities, "letters", StoreRole.getDefaultInstance());
             var status = cluster.node("A").managementUrl() + "/status";
             await().atMost(SOON)
                     .untilAsserted(() -> assertThat(
@@ -332,7 +333,7 @@ class KafkaIT {
         try {
             for (var member = 0; member < 3; member++) {
                 members.add(connect("in = [" + deposits("busy") + "]"));
-                members.get(member).start(entities, "busy");
+                members.get(member).start(entities, "busy", StoreRole.getDefaultInstance());
                 for (var end = System.nanoTime() + 8_000_000_000L; System.nanoTime() < end; sent++) {
                     topics.send("busy", "b" + sent % 16, "{\"amount\": 1}");
                     for (var task : BackgroundTask.failing())
@@ -394,7 +395,8 @@ class KafkaIT {
                 .of(address.withFallback(config), HttpSettings.from(config), List.of(new Driver()), Map.of())
                 .orElseThrow();
         try {
-            connection.start(InMemoryEntities.of(Clock.systemUTC(), new Driver()), "other");
+            connection.start(
+                    InMemoryEntities.of(Clock.systemUTC(), new Driver()), "other", StoreRole.getDefaultInstance());
             await().atMost(Duration.ofSeconds(10))
                     .until(() ->
                             messages(log).anyMatch(line -> line.contains("check parvi.kafka.client.sasl.jaas.config")));

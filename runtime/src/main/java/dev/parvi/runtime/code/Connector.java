@@ -5,6 +5,7 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.HttpSettings;
+import dev.parvi.protobuf.StoreRole;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,8 +52,9 @@ public interface Connector {
          * Connects in the background, and retries until the other system responds. From then on, it can send commands. May be called again.
          *
          * @param cluster the name of the cluster
+         * @param store shows whether commands were lost in a restore, so that their records must be received again
          */
-        void start(EntityClient entities, String cluster);
+        void start(EntityClient entities, String cluster, StoreRole store);
 
         /** Receives no more commands. Completes when those in progress have ended, or after some seconds. */
         CompletableFuture<Void> stop();

@@ -6,6 +6,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.persistence.schema.ConsumerCheck;
 import dev.parvi.protobuf.DeclaredConsumer;
+import dev.parvi.protobuf.StoreRole;
 import dev.parvi.runtime.config.NodeSettings;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -73,8 +74,8 @@ public final class Connectors {
             for (var each : all) each.publishAs(consumer.getName(), consumer.getPublishedNamesList());
     }
 
-    public void start(EntityClient entities, String cluster) {
-        all.forEach(each -> each.start(entities, cluster));
+    public void start(EntityClient entities, String cluster, StoreRole store) {
+        all.forEach(each -> each.start(entities, cluster, store));
     }
 
     /**

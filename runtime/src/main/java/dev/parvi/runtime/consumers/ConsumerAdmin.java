@@ -11,6 +11,7 @@ import dev.parvi.entity.delivery.Purger;
 import dev.parvi.entity.delivery.Schedule.Timer;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.ConsumerPosition;
@@ -21,6 +22,7 @@ import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.HeldView;
 import dev.parvi.protobuf.PendingEvents;
 import dev.parvi.protobuf.ScheduledCommand;
+import dev.parvi.runtime.history.ShownRevisions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,6 +46,7 @@ public final class ConsumerAdmin {
     private final List<EventConsumer<?>> consumers;
     private final DeliveryStore store;
     private final Positions positions;
+    private final ShownRevisions revisions;
     /** The scanned range of each worker. The next read continues after it, because there may be many events of other types. */
     private final Map<String, Scanned> scanned = new ConcurrentHashMap<>();
 
@@ -51,6 +54,7 @@ public final class ConsumerAdmin {
         this.consumers = consumers;
         this.store = new StoreAdapter(store);
         this.positions = new Positions(this.store);
+        this.revisions = new ShownRevisions(store);
     }
 
     /** Returns the names of the consumers. */
@@ -87,7 +91,7 @@ public final class ConsumerAdmin {
         for (var worker = 0; worker < DeliveryStore.WORKERS; worker++) {
             var stored = new PositionLog(store, consumer.name(), worker).read().join();
             var position = stored.orElse(ConsumerPosition.getDefaultInstance());
-            position.getHeldList().forEach(held -> view.addHeld(view(held)));
+            view.addAllHeld(views(position.getHeldList()));
             if (!position.getStopped().isEmpty()) view.setStopped(position.getStopped());
             if (isPurger || !view.getStopped().isEmpty() || stored.isEmpty() && !consumer.receivesOldEvents()) continue;
             try {
@@ -171,10 +175,11 @@ public final class ConsumerAdmin {
         var worker = store.workerOf(entity);
         var pending = PendingEvents.newBuilder().setConsumer(consumer.name());
         for (var held : position.map(ConsumerPosition::getHeldList).orElse(List.of()))
-            if (held.getEntity().equals(entity))
-                return Optional.of(pending.setRevision(held.getRevision())
-                        .setHeld(view(held))
-                        .build());
+            if (held.getEntity().equals(entity)) {
+                var view = views(List.of(held)).get(0);
+                return Optional.of(
+                        pending.setRevision(view.getRevision()).setHeld(view).build());
+            }
         if (consumer instanceof Purger || position.isEmpty() && !consumer.receivesOldEvents()) return Optional.empty();
         var page =
                 read(consumer, worker, position.map(ConsumerPosition::getCursor).orElse(""), PAGE);
@@ -182,7 +187,7 @@ public final class ConsumerAdmin {
         for (var pages = 1; ; pages++) {
             for (var event : page.events())
                 if (event.log().equals(entity))
-                    return Optional.of(pending.setRevision(event.revision())
+                    return Optional.of(pending.setRevision(event.shownRevision())
                             .setWaitingSince(Timestamps.fromMillis(time(event)))
                             .build());
             if (page.isLast()) return Optional.empty();
@@ -193,10 +198,23 @@ public final class ConsumerAdmin {
         }
     }
 
-    private static HeldView view(HeldEntity held) {
+    private List<HeldView> views(List<HeldEntity> all) {
+        var isRestored = !all.isEmpty() && revisions.isRestored().join();
+        return all.stream()
+                .map(held -> view(
+                        held,
+                        isRestored
+                                ? revisions
+                                        .at(held.getEntity(), held.getRevision())
+                                        .join()
+                                : held.getRevision()))
+                .toList();
+    }
+
+    private static HeldView view(HeldEntity held, long shownRevision) {
         var view = HeldView.newBuilder()
                 .setEntity(held.getEntity())
-                .setRevision(held.getRevision())
+                .setRevision(shownRevision)
                 .setAttempts(held.getAttempts())
                 .setFailure(held.getFailure());
         if (held.getRetryMillis() > 0) view.setNextAttempt(Timestamps.fromMillis(held.getRetryMillis()));
@@ -209,7 +227,9 @@ public final class ConsumerAdmin {
      * @param revision that of the held event, or 0 for any
      */
     public boolean resolve(String consumer, String entity, long revision, Positions.Resolution resolution) {
-        return positions.resolve(consumer, entity, revision, resolution).join();
+        var place = Generations.stored(revision);
+        if (revision != 0 && revisions.at(entity, place).join() != revision) return false;
+        return positions.resolve(consumer, entity, place, resolution).join();
     }
 
     /**

@@ -52,7 +52,7 @@ public final class AvailableQueries {
     }
 
     CompletableFuture<Available> ask(EntityCommand query, long minRevision, EntityClient owner) {
-        var kept = entities.inMemory(query).filter(version -> version.revision() >= minRevision);
+        var kept = entities.inMemory(query).filter(version -> version.shownRevision() >= minRevision);
         if (kept.isPresent() && !ownership.isCertain())
             return CompletableFuture.supplyAsync(
                     () -> new Available(kept.get().answer(query, Instant.now()), true), entities.threads());
@@ -96,7 +96,7 @@ public final class AvailableQueries {
             Entity<S, E> entity, String id) {
         var last = replayer.current(entity, id);
         return new CommandPipeline.Version<>(
-                entity, id, last.revision(), last.state(), last.isDeleted(), replyBytesMax);
+                entity, id, last.revision(), last.state(), last.isDeleted(), replyBytesMax, last.generation());
     }
 
     private static boolean isAnswer(CommandOutcome outcome) {

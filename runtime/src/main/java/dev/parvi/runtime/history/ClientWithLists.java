@@ -10,9 +10,15 @@ import dev.parvi.persistence.EventStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Sends commands to the entities, and reads lists from the store. Futures of lists complete on threads of the store. */
-public record ClientWithLists(EntityClient entities, EventStore store) implements EntityClient {
+/**
+ * Sends commands to the entities, and reads lists from the store. Futures of lists complete on threads of the store.
+ *
+ * @param generation refuses the cursors from before a restore. Null for consumers, whose recorded cursors are restored with the store
+ */
+public record ClientWithLists(
+        EntityClient entities, EventStore store, @Nullable StoreGeneration generation) implements EntityClient {
     @Override
     public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
         return entities.ask(command);
@@ -20,7 +26,12 @@ public record ClientWithLists(EntityClient entities, EventStore store) implement
 
     @Override
     public CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
-        return fill(request, FieldConditions.planOf(request), request.cursor(), new ArrayList<>());
+        var plan = FieldConditions.planOf(request);
+        if (generation == null) return fill(request, plan, request.cursor(), new ArrayList<>());
+        return NodeHistory.served(generation.number())
+                .thenApply(Cursors::new)
+                .thenCompose(cursors -> fill(request, plan, cursors.stored(request.cursor()), new ArrayList<>())
+                        .thenApply(page -> new ListQuery.Page(page.ids(), cursors.shown(page.next()))));
     }
 
     /** A store may end a page early, but a caller that reads only the first page must get as many entities as it has asked for. */

@@ -9,6 +9,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.lists.ListPlan;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.http.streams.EntityHistory;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,21 +45,34 @@ public final class NodeHistory implements EntityHistory {
     private final ShardedEntities entities;
     private final AvailableQueries queries;
     private final CommandPipeline.Archive outcomes;
+    private final StoreGeneration generation;
+    private final ShownRevisions revisions;
 
-    public NodeHistory(EventStoreExtension journal, ShardedEntities entities, AvailableQueries queries) {
+    public NodeHistory(
+            EventStoreExtension journal,
+            ShardedEntities entities,
+            AvailableQueries queries,
+            StoreGeneration generation) {
         this.queries = queries;
         this.store = journal.store();
         this.entities = entities;
         this.outcomes = journal.outcomesForReaders();
+        this.generation = generation;
+        this.revisions = new ShownRevisions(store, generation);
     }
 
     @Override
     public CompletableFuture<List<PastEvent>> read(EntityType<?, ?> type, String id, long beyond, int max) {
-        return served(tombstoneOf(type, id)
-                .thenCompose(
-                        tombstone -> HistoryPage.read(store, prefix(type) + id, Math.max(beyond + 1, tombstone), max))
-                .thenApply(events ->
-                        events.stream().map(event -> past(type, event)).toList()));
+        var entity = prefix(type) + id;
+        // An event that is stored during the search may not be beyond the revision.
+        return served(revisions
+                .placeUpTo(entity, beyond)
+                .thenCombine(tombstoneOf(type, id), (place, tombstone) -> Math.max(place + 1, tombstone))
+                .thenCompose(from -> HistoryPage.read(store, entity, from, max))
+                .thenApply(events -> events.stream()
+                        .map(event -> past(type, event))
+                        .filter(event -> event.revision() > beyond)
+                        .toList()));
     }
 
     @Override
@@ -72,15 +87,23 @@ public final class NodeHistory implements EntityHistory {
 
     @Override
     public CompletableFuture<Changes> changes(EntityType<?, ?> type, String cursor, int max) {
-        return served(store.feed(Slices.ALL, prefix(type), cursor, max).thenApply(page -> {
-            var events = page.events().stream().map(event -> past(type, event)).toList();
-            return new Changes(events, page.next(), page.isLast());
-        }));
+        return served(cursors()
+                .thenCompose(cursors -> store.feed(Slices.ALL, prefix(type), cursors.stored(cursor), max)
+                        .thenApply(page -> {
+                            var events = page.events().stream()
+                                    .map(event -> past(type, event))
+                                    .toList();
+                            return new Changes(events, cursors.shown(page.next()), page.isLast());
+                        })));
     }
 
     @Override
     public CompletableFuture<String> changesEnd() {
-        return served(store.feedEnd());
+        return served(cursors().thenCompose(cursors -> store.feedEnd().thenApply(cursors::shown)));
+    }
+
+    private CompletableFuture<Cursors> cursors() {
+        return generation.number().thenApply(Cursors::new);
     }
 
     @Override
@@ -88,7 +111,8 @@ public final class NodeHistory implements EntityHistory {
         return served(outcomes.find(prefix(type) + id, key)
                 .thenCombine(
                         tombstoneOf(type, id),
-                        (found, tombstone) -> found.filter(known -> known.getRevision() >= tombstone)
+                        (found, tombstone) -> found.filter(
+                                        known -> Generations.stored(known.getRevision()) >= tombstone)
                                 .map(known -> past(type, known))));
     }
 
@@ -113,14 +137,32 @@ public final class NodeHistory implements EntityHistory {
 
     @Override
     public CompletableFuture<Listed> entities(EntityType<?, ?> type, String prefix, String cursor, int max) {
-        return served(list(type, prefix(type) + prefix, cursor, max, EMPTY_PAGES_MAX));
+        return shown(type, cursor, from -> served(list(type, prefix(type) + prefix, from, max, EMPTY_PAGES_MAX)));
     }
 
     @Override
     public CompletableFuture<Listed> list(EntityType<?, ?> type, ListPlan plan, String cursor, int max) {
-        return list(store, type, plan, cursor, max);
+        return shown(type, cursor, from -> list(store, type, plan, from, max));
     }
 
+    /** Reads a page of the store, and converts its cursors and revisions. */
+    private CompletableFuture<Listed> shown(
+            EntityType<?, ?> type, String cursor, Function<String, CompletableFuture<Listed>> read) {
+        return served(cursors())
+                .thenCompose(cursors -> read.apply(cursors.stored(cursor)).thenCompose(page -> {
+                    if (cursors.generation() == 0) return CompletableFuture.completedFuture(page);
+                    var heads = page.entities().stream()
+                            .map(head -> revisions
+                                    .at(prefix(type) + head.id(), head.revision())
+                                    .thenApply(shown -> new EntityHead(head.id(), shown)))
+                            .toList();
+                    return served(CompletableFuture.allOf(heads.toArray(CompletableFuture[]::new)))
+                            .thenApply(done -> new Listed(
+                                    heads.stream().map(CompletableFuture::join).toList(), cursors.shown(page.next())));
+                }));
+    }
+
+    /** Returns a page with the cursors and revisions of the store. */
     static CompletableFuture<Listed> list(
             EventStore store, EntityType<?, ?> type, ListPlan plan, String cursor, int max) {
         var lists = store.lists();
@@ -193,7 +235,7 @@ public final class NodeHistory implements EntityHistory {
         var record = StoredEvents.record(stored);
         return new PastEvent(
                 stored.entity().substring(prefix(type).length()),
-                stored.revision(),
+                Generations.shown(stored.revision(), record.getGeneration()),
                 Instant.ofEpochMilli(record.getTimeMillis()),
                 record.getMethod(),
                 record.getTrace(),
@@ -201,7 +243,7 @@ public final class NodeHistory implements EntityHistory {
     }
 
     /** Converts the exceptions of the store to those of {@link EntityHistory}. */
-    private static <T> CompletableFuture<T> served(CompletableFuture<T> answer) {
+    static <T> CompletableFuture<T> served(CompletableFuture<T> answer) {
         return answer.exceptionallyCompose(failure -> CompletableFuture.failedFuture(toPort(failure)));
     }
 
@@ -212,11 +254,7 @@ public final class NodeHistory implements EntityHistory {
             LOG.warn("the store was not read: {}", cause.toString());
             return new NotServing("the store was not read", cause);
         }
-        if (cause instanceof LostCursor)
-            return Rejection.ofField(
-                    Rejection.Code.INVALID_ARGUMENT,
-                    "cursor",
-                    "the store cannot continue from this cursor: start again without a cursor");
+        if (cause instanceof LostCursor) return Cursors.lost();
         return cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
     }
 }

@@ -47,7 +47,8 @@ public final class StateReplayer {
     /**
      * Returns the state of the entity at a revision or time.
      *
-     * @param when a revision, or a time such as {@code 2026-11-27T11:00:00Z}; a value after the last event means the current state
+     * @param when a revision, or a time such as {@code 2026-11-27T11:00:00Z}; a value after the last event means the current state.
+     *     See {@link #placeUpTo} for revisions
      * @throws IllegalArgumentException with a sentence for the user, if {@code when} is neither, or if the required events have been
      *     removed
      * @throws CommandPipeline.Unreplayable if this release cannot apply an event
@@ -57,9 +58,16 @@ public final class StateReplayer {
     public StateAt at(Entity<?, ?> entity, String id, String when) {
         var head = join(store.head(new EntityName(entity.type().name(), id).text()));
         var replayed = new Replay<>(entity, id);
-        return when.matches("\\d{1,18}")
-                ? replayed.to(Math.min(Long.parseLong(when), head), null)
+        return when.matches("#?\\d{1,18}")
+                ? replayed.to(Math.min(placeUpTo(replayed.name, when), head), null)
                 : replayed.to(head, time(when));
+    }
+
+    /** Returns the place of the last event up to a revision. {@code #5} is the fifth event, whatever its revision is. */
+    private long placeUpTo(String entity, String revision) {
+        return revision.startsWith("#")
+                ? Long.parseLong(revision.substring(1))
+                : join(new ShownRevisions(store).placeUpTo(entity, Long.parseLong(revision)));
     }
 
     /** Returns the entity after its last stored event. Throws as {@link #at} does. */
@@ -91,7 +99,7 @@ public final class StateReplayer {
     /**
      * The state of an entity at one revision.
      *
-     * @param revision the number of events up to this state
+     * @param revision as clients see it
      * @param time the time of the last event; null before the first event, or if a snapshot replaces the events
      * @param method the rpc that caused the last event, or an empty string
      * @param principal the principal on whose behalf the rpc was called, or an empty string
@@ -164,7 +172,7 @@ public final class StateReplayer {
         private StateAt stateAt() {
             var time = last.getTimeMillis() == 0 ? null : Instant.ofEpochMilli(last.getTimeMillis());
             return new StateAt(
-                    pipeline.revision(),
+                    pipeline.version().shownRevision(),
                     time,
                     last.getMethod(),
                     last.getPrincipal(),

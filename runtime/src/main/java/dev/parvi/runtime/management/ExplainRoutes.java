@@ -6,6 +6,7 @@ import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
@@ -17,6 +18,7 @@ import dev.parvi.protobuf.Top;
 import dev.parvi.protobuf.TopRow;
 import dev.parvi.runtime.code.StoredSchemas;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.runtime.history.ShownRevisions;
 import dev.parvi.sharding.explain.Explainer;
 import java.time.Duration;
 import java.util.List;
@@ -86,7 +88,8 @@ public final class ExplainRoutes {
     }
 
     private CompletableFuture<StoredEntity> stored(String entity) {
-        return store.head(entity)
+        return new ShownRevisions(store)
+                .head(entity)
                 .thenCombine(snapshots.load(entity, SnapshotRange.ALL), ExplainRoutes::stored)
                 .orTimeout(STORE_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure ->
@@ -95,10 +98,13 @@ public final class ExplainRoutes {
 
     private static StoredEntity stored(long head, Optional<EntitySnapshots.Loaded> snapshot) {
         var stored = StoredEntity.newBuilder().setRevision(head);
-        snapshot.map(EntitySnapshots.Loaded::stored)
-                .ifPresent(found -> stored.setSnapshotRevision(found.revision())
-                        .setSnapshotTime(Timestamps.fromMillis(found.time().toEpochMilli()))
-                        .setSnapshotBytes(found.record().size()));
+        snapshot.ifPresent(loaded -> {
+            var found = loaded.stored();
+            stored.setSnapshotRevision(Generations.shown(
+                            found.revision(), loaded.envelope().getSnapshot().getGeneration()))
+                    .setSnapshotTime(Timestamps.fromMillis(found.time().toEpochMilli()))
+                    .setSnapshotBytes(found.record().size());
+        });
         return stored.build();
     }
 

@@ -12,6 +12,7 @@ import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.Tombstone;
 import dev.parvi.runtime.config.NodeSettings;
+import dev.parvi.runtime.history.ShownRevisions;
 import dev.parvi.runtime.history.StateReplayer;
 import java.io.IOException;
 import java.time.Instant;
@@ -70,11 +71,14 @@ public final class HistoryRoutes {
     }
 
     private Answer history(Entity<?, ?> entity, String id, Request request) {
-        var from = number(request, "from", 1, Long.MAX_VALUE);
+
         var max = number(request, "max", EVENTS, EVENTS_MAX);
         var name = new EntityName(entity.type().name(), id).text();
+        var revisions = new ShownRevisions(store);
+        var from = from(request, name, revisions);
         var events = new ArrayList<StoredEvent>();
-        var head = StateReplayer.join(store.head(name)
+        var head = StateReplayer.join(revisions
+                .head(name)
                 .thenCombine(store.replay(name, from, Long.MAX_VALUE, max, events::add), (found, done) -> found));
         return Answer.json(200, json -> {
             json.writeNumberField("revision", head);
@@ -84,9 +88,16 @@ public final class HistoryRoutes {
         });
     }
 
+    /** Returns the place of the first event to show. {@code #5} is the fifth event, whatever its revision is. */
+    private static long from(Request request, String entity, ShownRevisions revisions) {
+        var text = request.query().getOrDefault("from", "");
+        if (text.matches("#[1-9]\\d{0,17}")) return Long.parseLong(text.substring(1));
+        return StateReplayer.join(revisions.placeUpTo(entity, number(request, "from", 1, Long.MAX_VALUE) - 1)) + 1;
+    }
+
     private static void write(JsonGenerator json, Entity<?, ?> entity, StoredEvent stored) throws IOException {
         json.writeStartObject();
-        json.writeNumberField("revision", stored.revision());
+        json.writeNumberField("revision", ShownRevisions.of(stored));
         var event = StoredEvents.record(stored);
         json.writeStringField(
                 "time", Instant.ofEpochMilli(event.getTimeMillis()).toString());

@@ -8,19 +8,28 @@ import { count, moment, unreadable } from "./text.js";
 const SLIDING_PAUSE = 100;
 const PAGE = 50;
 
-/** chosen: a revision, or null for the current one. */
-export function Past({ name, head, chosen, onChoose }) {
+/** A restore adds a multiple of a billion to later revisions. Returns the number of events up to a revision. */
+const eventsUpTo = (revision) => (revision < 1e14 ? revision : revision % 1e9);
+
+/** Names the n-th event in a request. */
+const nth = (n, revision) => (revision < 1e14 ? n : `%23${n}`);
+
+/** chosen: a number of events, or null for all. */
+export function Past({ name, head: revision, chosen, onChoose }) {
+  const head = eventsUpTo(revision);
   const at = Math.min(chosen ?? head, head);
   const [against, setAgainst] = useState("");
-  const since = against === "" ? Math.max(0, at - 1) : Math.min(Number(against), head);
-  const { state, failure } = useMoment(name, at, since);
+  const before = Math.max(0, at - 1);
+  const since = against === "" ? nth(before, revision) : Math.min(Number(against), revision);
+  const { state, failure } = useMoment(name, nth(at, revision), since);
+  const shown = head === revision ? at : (state?.revision ?? revision);
   const choose = (event) => onChoose(Number(event.target.value) >= head ? null : Number(event.target.value));
   return html`
     <h2>State</h2>
     <div class="slider">
-      <input type="range" min="0" max=${head} value=${at} onInput=${choose} aria-label="Revision" aria-valuetext="revision ${at} of ${head}" />
-      <output>revision ${count(at)} of ${count(head)}${chosen === null ? ", now" : ""}</output>
-      <label>compare with <input type="number" min="0" max=${head} value=${against} placeholder=${since} onInput=${(event) => setAgainst(event.target.value)} /></label>
+      <input type="range" min="0" max=${head} value=${at} onInput=${choose} aria-label="Revision" aria-valuetext="revision ${shown} of ${revision}" />
+      <output>revision ${count(shown)} of ${count(revision)}${chosen === null ? ", now" : ""}</output>
+      <label>compare with <input type="number" min="0" max=${revision} value=${against} placeholder=${head === revision ? before : state?.sinceRevision} onInput=${(event) => setAgainst(event.target.value)} /></label>
       <button type="button" class="quiet" disabled=${chosen === null} onClick=${() => onChoose(null)}>Now</button>
     </div>
     <${Problem} failure=${failure} />
@@ -65,11 +74,11 @@ function Changes({ state }) {
 export function EventList({ name, head, chosen, onChoose }) {
   const [shown, setShown] = useState(PAGE);
   const [known, setKnown] = useState({ events: [], failure: null });
-  const from = Math.max(1, head - shown + 1);
+  const from = Math.max(1, eventsUpTo(head) - shown + 1);
   useEffect(() => {
     const controller = new AbortController();
     if (head > 0)
-      ask(`/history/${entityPath(name)}?from=${from}&max=${shown}`, controller.signal).then(
+      ask(`/history/${entityPath(name)}?from=${nth(from, head)}&max=${shown}`, controller.signal).then(
         ({ events }) => setKnown({ events: events.reverse(), failure: null }),
         (failure) => controller.signal.aborted || setKnown((before) => ({ ...before, failure })),
       );
@@ -83,9 +92,9 @@ export function EventList({ name, head, chosen, onChoose }) {
       empty="The entity has no events yet."
       rows=${known.events.map((event) => ({
         key: event.revision,
-        class: event.revision === chosen ? "chosen" : "",
+        class: eventsUpTo(event.revision) === chosen ? "chosen" : "",
         cells: [
-          html`<button type="button" class="link" onClick=${() => onChoose(event.revision)} aria-label="Show the state at revision ${event.revision}">${event.revision}</button>`,
+          html`<button type="button" class="link" onClick=${() => onChoose(eventsUpTo(event.revision))} aria-label="Show the state at revision ${event.revision}">${event.revision}</button>`,
           moment(event.time),
           event.method,
           event.principal,

@@ -13,6 +13,7 @@ import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.history.MessageJson;
+import dev.parvi.runtime.history.ShownRevisions;
 import dev.parvi.runtime.management.Json;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -95,7 +96,7 @@ final class HistoryCommand implements Callable<Integer> {
         try (var code = UserCode.forReading(layers, loader);
                 var store = StoreOptions.open(config)) {
             var known = code.entities();
-            var head = store.head(entity).join();
+            var head = new ShownRevisions(store).head(entity).join();
             if (head == 0) throw StartFailure.of(StartFailure.Exit.USAGE, "No events of " + entity + " are stored.");
             if (at != null || since != null) {
                 new PastState(store, known, entity).print(at, since, json, out);
@@ -116,8 +117,9 @@ final class HistoryCommand implements Callable<Integer> {
 
     private void print(EventStore store, List<Entity<?, ?>> known, PrintWriter out) {
         var lines = new ArrayList<String>();
+        var first = new ShownRevisions(store).placeUpTo(entity, from - 1).join() + 1;
         try {
-            store.replay(entity, from, Long.MAX_VALUE, max, event -> lines.add(line(event, known)))
+            store.replay(entity, first, Long.MAX_VALUE, max, event -> lines.add(line(event, known)))
                     .join();
         } finally {
             // Prints the events before a damaged record as well.
@@ -137,9 +139,9 @@ final class HistoryCommand implements Callable<Integer> {
     }
 
     private String unknown(StoredEvent stored, String what) {
-        if (!json) return String.format(Locale.ROOT, "%6d  %s", stored.revision(), what);
+        if (!json) return String.format(Locale.ROOT, "%6d  %s", ShownRevisions.of(stored), what);
         return Json.object(fields -> {
-            fields.writeNumberField("revision", stored.revision());
+            fields.writeNumberField("revision", ShownRevisions.of(stored));
             fields.writeStringField("unknown", what);
             fields.writeStringField("writer", stored.writer());
         });
@@ -150,7 +152,7 @@ final class HistoryCommand implements Callable<Integer> {
         return String.format(
                 Locale.ROOT,
                 "%6d  %s  %-12s  %s%s",
-                stored.revision(),
+                ShownRevisions.of(stored),
                 time(event),
                 event.getMethod(),
                 payload(event, known),
@@ -159,7 +161,7 @@ final class HistoryCommand implements Callable<Integer> {
 
     private static String asJson(StoredEvent stored, EventRecord event, List<Entity<?, ?>> known) {
         return Json.object(fields -> {
-            fields.writeNumberField("revision", stored.revision());
+            fields.writeNumberField("revision", ShownRevisions.of(stored));
             fields.writeStringField("time", time(event).toString());
             fields.writeStringField("method", event.getMethod());
             fields.writeStringField("type", event.getType());

@@ -1,0 +1,74 @@
+package dev.parvi.runtime.history;
+
+import dev.parvi.entity.ownership.Ownership;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredRole;
+import dev.parvi.protobuf.StoreRole;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The generation of a store. A restore or a promotion may change it at any time until the roster has admitted this node, and needs the roster for
+ * itself afterwards. So only a read that began after the admission is kept. Thread-safe.
+ */
+public final class StoreGeneration {
+    private final EventStore store;
+    private final BooleanSupplier isAdmitted;
+    private volatile @Nullable CompletableFuture<StoreRole> kept;
+
+    public StoreGeneration(EventStore store, BooleanSupplier isAdmitted) {
+        this.store = store;
+        this.isAdmitted = isAdmitted;
+    }
+
+    /** Returns the role of the store, which has the generation. */
+    public CompletableFuture<StoreRole> role() {
+        var known = kept;
+        return known != null && !known.isCompletedExceptionally() ? known.copy() : read();
+    }
+
+    private synchronized CompletableFuture<StoreRole> read() {
+        var known = kept;
+        if (known != null && !known.isCompletedExceptionally()) return known.copy();
+        var isFinal = isAdmitted.getAsBoolean();
+        var role = StoredRole.read(store).thenApply(StoredRole::role);
+        if (isFinal) kept = role;
+        return role.copy();
+    }
+
+    CompletableFuture<Long> number() {
+        return role().thenApply(StoreRole::getGeneration);
+    }
+
+    /** Returns an ownership that lets entities recover only when the generation is {@link #known}. */
+    public Ownership awaitedBy(Ownership membership) {
+        return new Ownership() {
+            @Override
+            public boolean isCertain() {
+                return membership.isCertain();
+            }
+
+            @Override
+            public CompletableFuture<Void> confirm() {
+                return membership.confirm();
+            }
+
+            @Override
+            public CompletableFuture<Void> awaitTakeOver() {
+                return membership
+                        .awaitTakeOver()
+                        .thenCompose(admitted -> role())
+                        .thenAccept(read -> {});
+            }
+        };
+    }
+
+    /** Returns the generation for the events of an entity that has recovered. */
+    public long known() {
+        return Objects.requireNonNull(kept, "the generation is not read yet")
+                .join()
+                .getGeneration();
+    }
+}
