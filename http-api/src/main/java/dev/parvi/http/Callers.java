@@ -26,8 +26,6 @@ final class Callers {
     /** Pekko's scheduler refuses delays of several months. */
     private static final long STREAM_SECONDS_MAX = 86_400;
 
-    private static final CompletableFuture<?> SIGNED_IN = CompletableFuture.completedFuture(true);
-
     private final SignIn signIn;
     private final HttpSettings settings;
     private final AuditLog audit;
@@ -70,11 +68,12 @@ final class Callers {
      * Completes when the sender of the request has signed in: at once, or when a new key of the identity provider has arrived. A request
      * without a principal is refused before its body is read, unless the rule permits everybody.
      */
-    CompletableFuture<?> signIn(HttpRequest request, Routes.Destination destination, PendingAnswer answer) {
+    CompletableFuture<Principal> signIn(HttpRequest request, Routes.Destination destination, PendingAnswer answer) {
         if (audit.isOn())
             answer.setAudit(outcome -> audit.write(
                     destination.isChange(), answer.caller().id(), destination.action(), destination.entity(), outcome));
-        if (!settings.isClosed() || answer.caller().isSignedIn()) return SIGNED_IN;
+        if (!settings.isClosed() || answer.caller().isSignedIn())
+            return CompletableFuture.completedFuture(answer.caller());
         var found = signIn.find(credentials(request, answer));
         if (!found.isDone())
             return found.handleAsync((principal, refused) -> accept(found, destination, answer), executor);

@@ -9,11 +9,15 @@ import java.util.function.Consumer;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 
 /** Holds what the steps of one request have found and acquired, until its response is sent. */
 final class PendingAnswer {
+    private static final Logger LOG = LoggerFactory.getLogger(PendingAnswer.class);
+
     private final Promise<HttpResponse> promise = Promise.apply();
     private final HttpRequest request;
     private final Client client;
@@ -96,9 +100,13 @@ final class PendingAnswer {
         if (permit != null) permit.end();
         if (body != null) body.forget();
         promise.success(filtered(response));
-        if (metrics != null) metrics.onAnswered(outcome, System.nanoTime() - startedNanos);
-        span.end(outcome);
-        audit.accept(outcome);
+        try {
+            audit.accept(outcome);
+            if (metrics != null) metrics.onAnswered(outcome, System.nanoTime() - startedNanos);
+            span.end(outcome);
+        } catch (RuntimeException | Error failure) {
+            LOG.error("A response could not be recorded", failure);
+        }
     }
 
     private HttpResponse filtered(HttpResponse response) {

@@ -1,14 +1,22 @@
 package dev.parvi.http;
 
+import java.util.concurrent.CompletionException;
+
 /**
- * Carries a problem out of the parsing code. It has no stack trace, because it reports an error of the client, and not one of the server.
+ * Carries a problem out of the parsing code. It has no stack trace, because it reports an error of the client, and not one of the server. Futures
+ * pass a {@link CompletionException} on as it is; they would wrap another exception, with a stack trace.
  */
-final class Refusal extends RuntimeException {
+final class Refusal extends CompletionException {
     private final transient HttpProblem problem;
 
     Refusal(HttpProblem problem) {
-        super(problem.detail(), null, false, false);
+        super(problem.detail());
         this.problem = problem;
+    }
+
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        return this;
     }
 
     static Refusal of(ProblemKind kind, String detail) {

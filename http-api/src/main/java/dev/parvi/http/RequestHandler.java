@@ -54,14 +54,13 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
     public Future<HttpResponse> apply(HttpRequest request, Client client) {
         if (!RequestHead.isAscii(request)) return Future$.MODULE$.failed(NOT_ASCII);
         var answer = new PendingAnswer(request, client, responses);
-        try {
-            respond(request, answer).whenComplete((response, failure) -> {
-                if (failure == null) answer.give(response);
-                else giveProblem(request, answer, Failures.cause(failure));
-            });
-        } catch (RuntimeException | Error failure) {
-            giveProblem(request, answer, failure);
-        }
+        CompletableFuture.completedFuture(request)
+                .thenCompose(begun -> respond(request, answer))
+                .exceptionallyCompose(failure -> problem(request, answer, Failures.cause(failure)))
+                .whenComplete((response, failure) -> {
+                    if (failure != null) answer.setCountedAs(ProblemKind.INTERNAL.code());
+                    answer.give(failure == null ? response : Answers.internal(Failures.cause(failure)));
+                });
         return answer.future();
     }
 
@@ -77,29 +76,16 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
         if (destination instanceof Target target)
             answer.setMetrics(target.route().metrics());
 
-        var signedIn = callers.signIn(request, destination, answer);
-        // A refusal in a stage of a future is wrapped with a stack trace, which an overloaded node should not spend
-        // time on.
-        return Failures.hasSucceeded(signedIn)
-                ? serve(request, destination, answer)
-                : signedIn.thenCompose(done -> serve(request, destination, answer));
+        return callers.signIn(request, destination, answer)
+                .thenCompose(signedIn -> destination instanceof Target target
+                        ? calls.call(request, target, answer)
+                        : lookups.read(request, (Lookups.LookupRequest) destination, answer));
     }
 
-    private CompletableFuture<HttpResponse> serve(
-            HttpRequest request, Routes.Destination destination, PendingAnswer answer) {
-        return destination instanceof Target target
-                ? calls.call(request, target, answer)
-                : lookups.read(request, (Lookups.LookupRequest) destination, answer);
-    }
-
-    private void giveProblem(HttpRequest request, PendingAnswer answer, Throwable failure) {
-        if (failure instanceof Refusal refusal) {
-            answer.setCountedAs(refusal.problem().kind().code());
-            withoutBody(request, answer, Answers.problem(refusal.problem())).thenAccept(answer::give);
-        } else {
-            answer.setCountedAs(ProblemKind.INTERNAL.code());
-            answer.give(Answers.internal(failure));
-        }
+    private CompletableFuture<HttpResponse> problem(HttpRequest request, PendingAnswer answer, Throwable failure) {
+        if (!(failure instanceof Refusal refusal)) return CompletableFuture.failedFuture(failure);
+        answer.setCountedAs(refusal.problem().kind().code());
+        return withoutBody(request, answer, Answers.problem(refusal.problem()));
     }
 
     /** Discards an unread body before the response, so that the next request on the connection can be read. */

@@ -16,10 +16,6 @@ public final class Failures {
                 : null;
     }
 
-    public static boolean hasSucceeded(CompletableFuture<?> work) {
-        return work.isDone() && !work.isCompletedExceptionally();
-    }
-
     /** Returns the failure without the exception in which a future has wrapped it. */
     public static Throwable cause(Throwable failure) {
         var isWrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
