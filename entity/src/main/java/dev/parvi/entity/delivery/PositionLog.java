@@ -18,7 +18,11 @@ public final class PositionLog {
     public static final String PREFIX = ".consumer/";
 
     private static final int SLICES_EACH = 4;
-    private static final int DELETE_EVERY = 100;
+
+    /** A backup reads the changes of timers from the last events. If it misses one, it reads all timers. */
+    private static final int KEPT = 500;
+
+    private static final int NAMES_LENGTH_MAX = 32 << 10;
     private static final int DELETE_AFTER_BYTES = 8 << 20;
 
     /** Timers are stored in parts of about this size, because stores refuse writes that are too large. */
@@ -27,6 +31,7 @@ public final class PositionLog {
     private final DeliveryStore store;
     private final String name;
     private volatile long head;
+    private volatile long positionRevision;
     private volatile long deleted;
     private volatile long bytesSinceDeletion;
 
@@ -47,7 +52,7 @@ public final class PositionLog {
     }
 
     /** Reads the last position for a caller that will write. Returns an empty result if none was ever stored. */
-    CompletableFuture<Optional<ConsumerPosition>> recover() {
+    public CompletableFuture<Optional<ConsumerPosition>> recover() {
         return store.recover(name).thenCompose(this::read);
     }
 
@@ -68,6 +73,7 @@ public final class PositionLog {
             if (found.isEmpty())
                 return store.head(name).thenCompose(later -> later > head ? read(later) : missing(revision));
             var entry = found.get(0);
+            positionRevision = revision;
             if (entry.has(RefusedCommand.getDefaultInstance()))
                 refused.add(entry.payload(RefusedCommand.getDefaultInstance()));
             else if (!entry.has(TimersChanged.getDefaultInstance()))
@@ -89,37 +95,48 @@ public final class PositionLog {
         return head;
     }
 
+    /** Returns the revision of the position that was read last. The changes of timers before it are complete. */
+    public long positionRevision() {
+        return positionRevision;
+    }
+
     /** Returns whether another writer has stored something since the last call. */
     CompletableFuture<Boolean> isOutdated() {
         return store.head(name).thenApply(stored -> stored != head);
     }
 
     /** Stores a position. Returns false, and stores nothing, if another writer has stored something. */
-    CompletableFuture<Boolean> write(ConsumerPosition position) {
+    public CompletableFuture<Boolean> write(ConsumerPosition position) {
         return counted(store.append(name, head, List.of(Logs.event(position).build())))
                 .thenCompose(isStored -> {
                     bytesSinceDeletion += position.getSerializedSize();
-                    if (!isStored || head - deleted <= DELETE_EVERY && bytesSinceDeletion <= DELETE_AFTER_BYTES)
+                    var isLarge = bytesSinceDeletion > DELETE_AFTER_BYTES;
+                    if (!isStored || head - deleted <= 2 * KEPT && !isLarge)
                         return CompletableFuture.completedFuture(isStored);
-                    deleted = head - 1;
+                    deleted = head - (isLarge ? 1 : KEPT);
                     bytesSinceDeletion = 0;
                     return store.erase(name, deleted).thenApply(done -> true);
                 });
     }
 
     /** Changes timers. Returns false, and makes no further changes, if another writer has stored something. */
-    CompletableFuture<Boolean> change(List<Schedule.Change> changes) {
+    public CompletableFuture<Boolean> change(List<Schedule.Change> changes) {
         if (changes.isEmpty()) return CompletableFuture.completedFuture(true);
         var count = 0;
         for (var bytes = 0L; count < changes.size() && bytes < CHANGE_BYTES; count++)
             bytes += Schedule.Change.sizeBytes(changes.subList(count, count + 1));
         var rest = changes.subList(count, changes.size());
-        return counted(store.changeTimers(
-                        name,
-                        head,
-                        Logs.event(TimersChanged.getDefaultInstance()).build(),
-                        changes.subList(0, count)))
+        var part = changes.subList(0, count);
+        return counted(store.changeTimers(name, head, Logs.event(namesOf(part)).build(), part))
                 .thenCompose(isStored -> isStored ? change(rest) : CompletableFuture.completedFuture(false));
+    }
+
+    /** Too many names are left out, like in earlier releases. */
+    private static TimersChanged namesOf(List<Schedule.Change> changes) {
+        var entities = changes.stream().map(Schedule.Change::entity).distinct().toList();
+        return entities.stream().mapToInt(String::length).sum() > NAMES_LENGTH_MAX
+                ? TimersChanged.getDefaultInstance()
+                : TimersChanged.newBuilder().addAllEntities(entities).build();
     }
 
     private CompletableFuture<Boolean> counted(CompletableFuture<Boolean> append) {

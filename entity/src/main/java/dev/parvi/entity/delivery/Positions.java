@@ -109,11 +109,21 @@ public final class Positions {
      * @param consumers those of this release; the store knows those of others
      */
     public CompletableFuture<Void> stopAfterImport(String entityType, List<String> consumers) {
+        return stopAfterImport(entityType, consumers, List.of());
+    }
+
+    /** Ends an import of the type. The consumers whose positions it has restored go on, and the others stop. */
+    public CompletableFuture<Void> continueAfterImport(String entityType, List<String> restored) {
+        return stopAfterImport(entityType, List.of(), restored);
+    }
+
+    private CompletableFuture<Void> stopAfterImport(String entityType, List<String> consumers, List<String> restored) {
         return store.head(IMPORTS + entityType).thenCompose(head -> {
             if (!isOpen(head)) return CompletableFuture.completedFuture(null);
             return store.consumersOf(entityType)
                     .thenCompose(
                             declared -> CompletableFuture.allOf(Stream.concat(consumers.stream(), declared.stream())
+                                    .filter(consumer -> !restored.contains(consumer))
                                     .distinct()
                                     .map(consumer -> stopWhileImported(consumer, entityType))
                                     .toArray(CompletableFuture<?>[]::new)))

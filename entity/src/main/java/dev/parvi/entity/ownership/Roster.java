@@ -3,6 +3,7 @@ package dev.parvi.entity.ownership;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.MemberList;
 import dev.parvi.protobuf.StoreMember;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -16,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 public record Roster(long revision, MemberList list) {
     public static final String LOG = ".members";
     public static final Roster NONE = new Roster(0, MemberList.getDefaultInstance());
+
+    public static final Duration LEASE_MAX = Duration.ofMillis(Lease.CHALLENGE_MILLIS);
 
     /** A removed node matters only until it has learned of its removal. */
     private static final int REMOVED_MAX = 256;
@@ -42,6 +45,21 @@ public record Roster(long revision, MemberList list) {
 
     public boolean hasRemoved(long id) {
         return list.getRemovedList().contains(id);
+    }
+
+    /** Returns the store that has taken the place of this one, or an empty string if this one is not sealed. */
+    public String successor() {
+        return list.getSuccessor();
+    }
+
+    /**
+     * Removes all members, whether they are alive or not. Returns false if the roster has changed meanwhile. A removed member may answer for
+     * {@link #LEASE_MAX} more.
+     *
+     * @param successor seals the store, so that no process can become a member; empty to open it
+     */
+    public CompletableFuture<Boolean> removeAll(Logs logs, String successor, long nowMillis) {
+        return next(without(ids()).list.toBuilder().setSuccessor(successor)).store(logs, nowMillis);
     }
 
     /** Returns the next roster, in which a challenge is answered and these nodes are removed, whether they were members or not. */

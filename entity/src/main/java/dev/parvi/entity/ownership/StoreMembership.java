@@ -190,7 +190,8 @@ public final class StoreMembership implements Ownership {
     }
 
     private void enter(View view, Tick now) {
-        if (view.status() == Status.UP && roster.ids().stream().anyMatch(view.others()::contains))
+        if (!roster.successor().isEmpty()) exclude(sealed());
+        else if (view.status() == Status.UP && roster.ids().stream().anyMatch(view.others()::contains))
             append(roster.with(self), now);
         else if (roster.list().getMembersList().stream().allMatch(host::hasEnded))
             append(roster.replacedBy(self, cluster), now);
@@ -271,7 +272,11 @@ public final class StoreMembership implements Ownership {
         if (current.has(self.getId())) onListed(before, begun, now);
         else if (state == State.LEAVING) end();
         else if (state == State.MEMBER || state == State.OUTSIDE && current.hasRemoved(self.getId()))
-            exclude("the store has removed it from its members");
+            exclude(current.successor().isEmpty() ? "the store has removed it from its members" : sealed());
+    }
+
+    private String sealed() {
+        return "the store is sealed, and its data has moved to " + roster.successor();
     }
 
     private void onListed(Roster before, Tick begun, Tick now) {

@@ -9,7 +9,7 @@
  * <p>A process whose cluster has no listed member <i>challenges</i> the roster. Members read the roster twice a second, and answer with another append.
  * If none does within three seconds, the challenger takes the place of all. A store therefore has one living cluster.
  *
- * <p>The same step can seal a store: a process that removes all members, after their leases, and admits none, leaves no node that may write or answer.
+ * <p>A switchover <i>seals</i> the old store: it removes all members and names a successor. After their leases, no node may write or answer, and none is admitted.
  *
  * <h2>Answers</h2>
  *

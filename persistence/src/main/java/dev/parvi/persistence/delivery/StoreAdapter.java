@@ -107,6 +107,7 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
 
     @Override
     public CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max) {
+        if (RestoredFeed.owns(cursor)) return RestoredFeed.read(this, cursor, max);
         return store.feed(
                         new Slices(worker * SLICES_EACH, (worker + 1) * SLICES_EACH - 1),
                         EntityName.prefixOf(entityType),

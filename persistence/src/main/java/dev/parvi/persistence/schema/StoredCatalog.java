@@ -27,12 +27,18 @@ public final class StoredCatalog {
         return StoredMessage.read(store, EventStore.RPCS, RpcCatalog.getDefaultInstance());
     }
 
-    /** Returns a header with the catalog of the store. */
-    public static ExportHeader.Builder export(EventStore store) {
-        return ExportHeader.newBuilder()
-                .setSchemas(StoreReads.get(schemas(store)).message())
-                .setRpcs(StoreReads.get(rpcs(store)).message())
-                .setConsumers(StoreReads.get(StoredConsumers.read(store)).message());
+    /** Returns a header with the catalog of the store. Does not block. */
+    public static CompletableFuture<ExportHeader> export(EventStore store) {
+        return schemas(store)
+                .thenCombine(
+                        rpcs(store),
+                        (schemas, rpcs) -> ExportHeader.newBuilder()
+                                .setSchemas(schemas.message())
+                                .setRpcs(rpcs.message()))
+                .thenCombine(
+                        StoredConsumers.read(store),
+                        (header, consumers) ->
+                                header.setConsumers(consumers.message()).build());
     }
 
     /** Adds the catalog of an export. The target keeps the entries that it has, because its nodes have compared their code with them. */
@@ -62,6 +68,13 @@ public final class StoredCatalog {
                                 others(consumers.getConsumersList(), own.getConsumersList(), DeclaredConsumer::getName))
                         .addAllReleases(others(consumers.getReleasesList(), own.getReleasesList(), digest -> digest))
                         .build());
+    }
+
+    /** Replaces the catalog of a store that is a copy of the exported one. */
+    public static void replace(EventStore target, ExportHeader header) {
+        update(target, () -> schemas(target), own -> header.getSchemas());
+        update(target, () -> rpcs(target), own -> header.getRpcs());
+        update(target, () -> StoredConsumers.read(target), own -> header.getConsumers());
     }
 
     private static <T> List<T> others(List<T> exported, List<T> own, Function<T, ?> key) {

@@ -11,6 +11,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,11 @@ import java.util.zip.CRC32C;
 
 /** Reads and writes the blocks that {@code export.proto} describes. */
 final class ExportFile {
-    private static final byte[] MAGIC = "PARVIEX1".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MAGIC = "PARVIEX2".getBytes(StandardCharsets.US_ASCII);
+
+    /** Starts the files of earlier releases, which would take changes for deletions. */
+    private static final byte[] FIRST_MAGIC = "PARVIEX1".getBytes(StandardCharsets.US_ASCII);
+
     private static final int FRAME_BYTES = 2 * Integer.BYTES;
     /** Larger than any event that a store accepts. */
     private static final int BLOCK_BYTES_MAX = 256 << 20;
@@ -36,7 +41,7 @@ final class ExportFile {
         return (int) crc.getValue();
     }
 
-    /** Appends blocks. */
+    /** Appends blocks. Throws {@link UncheckedIOException} if that fails. */
     static final class Writer implements AutoCloseable {
         private final DataOutputStream out;
 
@@ -44,9 +49,9 @@ final class ExportFile {
             this.out = new DataOutputStream(new BufferedOutputStream(out, BUFFER_BYTES));
         }
 
-        static Writer begin(OutputStream out) throws IOException {
+        static Writer begin(OutputStream out) {
             var writer = new Writer(out);
-            writer.out.write(MAGIC);
+            unchecked(() -> writer.out.write(MAGIC));
             return writer;
         }
 
@@ -58,15 +63,29 @@ final class ExportFile {
             return new Writer(Files.newOutputStream(file, StandardOpenOption.APPEND));
         }
 
-        synchronized void write(ExportBlock block) throws IOException {
+        synchronized void write(ExportBlock block) {
             var bytes = block.toByteArray();
-            out.writeInt(bytes.length);
-            out.writeInt(checksum(bytes));
-            out.write(bytes);
+            unchecked(() -> {
+                out.writeInt(bytes.length);
+                out.writeInt(checksum(bytes));
+                out.write(bytes);
+            });
         }
 
-        synchronized void flush() throws IOException {
-            out.flush();
+        synchronized void flush() {
+            unchecked(out::flush);
+        }
+
+        private static void unchecked(Output output) {
+            try {
+                output.run();
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure.getMessage(), failure);
+            }
+        }
+
+        private interface Output {
+            void run() throws IOException;
         }
 
         @Override
@@ -80,6 +99,7 @@ final class ExportFile {
         private final String name;
         private final DataInputStream in;
         private long position;
+        private boolean isFirstFormat;
 
         private Reader(String name, InputStream in) {
             this.name = name;
@@ -89,7 +109,9 @@ final class ExportFile {
         /** Throws {@link TransferFailure} if the file does not start like an export. */
         static Reader begin(String name, InputStream in) throws IOException {
             var reader = new Reader(name, in);
-            if (!Arrays.equals(reader.in.readNBytes(MAGIC.length), MAGIC))
+            var magic = reader.in.readNBytes(MAGIC.length);
+            reader.isFirstFormat = Arrays.equals(magic, FIRST_MAGIC);
+            if (!reader.isFirstFormat && !Arrays.equals(magic, MAGIC))
                 throw new TransferFailure(name + " is not an export of a store");
             reader.position = MAGIC.length;
             return reader;
@@ -116,6 +138,10 @@ final class ExportFile {
             }
         }
 
+        boolean isFirstFormat() {
+            return isFirstFormat;
+        }
+
         /** Returns the number of bytes of the blocks read so far. */
         long position() {
             return position;
@@ -140,6 +166,8 @@ final class ExportFile {
         /** Throws {@link TransferFailure} if the file is complete, or is not an export that can be resumed. */
         static Interruption in(Path file) throws IOException {
             try (var reader = Reader.begin(file.toString(), Files.newInputStream(file))) {
+                if (reader.isFirstFormat)
+                    throw new TransferFailure(file + " was begun by an earlier release: remove it, and export again");
                 var prefix = "";
                 var position = 0L;
                 var last = ExportCheckpoint.getDefaultInstance();
@@ -147,10 +175,9 @@ final class ExportFile {
                     if (block.get().hasFooter()) throw new TransferFailure(file + " is already complete");
                     if (block.get().hasHeader())
                         prefix = block.get().getHeader().getPrefix();
-                    if (block.get().hasCheckpoint()) last = block.get().getCheckpoint();
-                    // Before the first checkpoint, only the header can be kept.
-                    if (!block.get().hasEvents() && (block.get().hasCheckpoint() || position == 0))
-                        position = reader.position();
+                    if (!block.get().hasCheckpoint()) continue;
+                    last = block.get().getCheckpoint();
+                    position = reader.position();
                 }
                 if (position == 0) throw new TransferFailure(file + " has no complete block: remove it");
                 return new Interruption(position, prefix, last);

@@ -1,43 +1,30 @@
 package dev.parvi.persistence.transfer;
 
-import dev.parvi.entity.delivery.Positions;
-import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.delivery.StoreAdapter;
+import dev.parvi.persistence.StoredRole;
 import dev.parvi.persistence.schema.StoredCatalog;
 import dev.parvi.persistence.schema.StoredIndexes;
-import dev.parvi.protobuf.ExportedEvents;
+import dev.parvi.protobuf.ExportBlock;
+import dev.parvi.protobuf.ExportCut;
+import dev.parvi.protobuf.ExportHeader;
+import dev.parvi.protobuf.StoreRole;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
+import java.time.Instant;
+import java.time.InstantSource;
 
 /**
- * Stores the content of an export in another store: events with their revisions, writers and keys, deletions, and snapshots. Appends are
- * fenced, so an existing entity of the target is never overwritten. An interrupted import can be repeated: identical events are skipped,
- * and different ones end it with {@link TransferFailure}.
+ * Stores the content of an export in another store. If the target has no entities with the prefix, its consumers continue where those of the source
+ * were. Appends are fenced, so an existing entity of the target is never overwritten. An interrupted import can be repeated: identical events are
+ * skipped, and different ones end it with {@link TransferFailure}.
  */
 public final class Import {
-    private static final int THREADS = 32;
-    private static final int QUEUE_BLOCKS_MAX = 2;
-
     private final EventStore target;
     private final String prefix;
     private final Progress progress;
-    private final Tally tally;
-    private final Map<String, Boolean> marked = new ConcurrentHashMap<>();
-    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     /**
      * @param prefix the start of the wanted ids; empty for all in the file
@@ -46,7 +33,6 @@ public final class Import {
         this.target = target;
         this.prefix = prefix;
         this.progress = progress;
-        this.tally = new Tally(progress, Totals.NONE);
     }
 
     /** Throws {@link TransferFailure} if the file is damaged or incomplete, or if an entity differs. */
@@ -66,96 +52,73 @@ public final class Import {
      * @param size the number of bytes; 0 if it is unknown
      */
     public Totals from(String name, InputStream stream, long size) throws IOException {
-        var threads = new ArrayList<ImportThread>();
-        for (var n = 0; n < THREADS; n++) threads.add(new ImportThread());
-        // Before and after, because this process may be killed, and nodes may build indexes during the import.
-        StoredIndexes.invalidate(target);
-        threads.forEach(Thread::start);
         try (var in = ExportFile.Reader.begin(name, stream)) {
-            var isWhole = false;
-            for (var block = in.next(); block.isPresent(); block = in.next()) {
-                isWhole = block.get().hasFooter();
-                if (block.get().hasHeader())
-                    StoredCatalog.add(target, block.get().getHeader());
-                if (block.get().hasEvents()) enqueue(block.get().getEvents(), threads);
-                progress.on(tally.totals(), size > 0 ? (double) in.position() / size : -1);
-            }
-            for (var thread : threads) thread.put(ImportThread.END);
-            for (var thread : threads) thread.join();
-            throwFailure();
-            if (!isWhole)
-                throw new TransferFailure(name
-                        + " is an interrupted export: all of it was processed, but it lacks the rest of the store");
-            return tally.totals();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new TransferFailure("It was interrupted", interrupted);
-        } finally {
-            threads.forEach(Thread::interrupt);
+            var header = in.next()
+                    .filter(ExportBlock::hasHeader)
+                    .orElseThrow(() -> interrupted(name))
+                    .getHeader();
+            var wanted = prefix.length() > header.getPrefix().length() ? prefix : header.getPrefix();
+            var role = begin(header, wanted, in.isFirstFormat());
+            // Before and after, because this process may be killed, and nodes may build indexes during the import.
             StoredIndexes.invalidate(target);
-        }
-    }
-
-    private void enqueue(ExportedEvents events, List<ImportThread> threads) throws InterruptedException {
-        throwFailure();
-        // Releases that do not know these entities export them.
-        if (Export.subjectOf(events.getEntity()).startsWith(prefix) && !Export.isOfThisStore(events.getEntity()))
-            threads.get(Math.floorMod(events.getEntity().hashCode(), THREADS)).put(events);
-    }
-
-    /** An export does not say which events the consumers have handled, so they must not receive its events before an operator has decided. */
-    private void stopConsumers(String entity) {
-        if (entity.startsWith(".") || !entity.contains("/")) return;
-        marked.computeIfAbsent(EntityName.parse(entity).type(), type -> {
-            StoreRetries.get(() -> Positions.beforeImport(new StoreAdapter(target), type));
-            return true;
-        });
-    }
-
-    private void throwFailure() {
-        var failed = failure.get();
-        if (failed instanceof RuntimeException known) throw known;
-        if (failed != null) throw new UncheckedIOException(new IOException(failed));
-    }
-
-    /** Stores the blocks of some entities one after the other. */
-    private final class ImportThread extends Thread {
-        private static final ExportedEvents END = ExportedEvents.getDefaultInstance();
-
-        private final BlockingQueue<ExportedEvents> blocks = new ArrayBlockingQueue<>(QUEUE_BLOCKS_MAX);
-        private final Map<String, ImportedEntity> begun = new HashMap<>();
-
-        ImportThread() {
-            super("parvi-import");
-            setDaemon(true);
-        }
-
-        void put(ExportedEvents block) throws InterruptedException {
-            blocks.put(block);
-        }
-
-        /** After a failure, the thread still takes blocks, so that the reader does not wait for space in the queue. */
-        @Override
-        public void run() {
-            try {
-                for (var block = blocks.take(); block != END; block = blocks.take())
-                    if (failure.get() == null) store(block);
-            } catch (InterruptedException over) {
-                Thread.currentThread().interrupt();
+            try (var writer = new StoreWriter(target, prefix.isEmpty() ? wanted : prefix, !role.isPrimary())) {
+                if (in.isFirstFormat()) writer.expectFirstFormat();
+                StoredCatalog.add(target, header);
+                var cut = storeAll(name, in, size, writer);
+                writer.flush(true);
+                var isEmpty = writer.totals().entities() + writer.changes() == 0;
+                if (!role.isPrimary() && isEmpty && !wanted.isEmpty())
+                    RoleChanges.store(
+                            target, role, role.role().toBuilder().clearKind().clearSource());
+                else if (!role.isPrimary() || !in.isFirstFormat() && writer.hasAppended()) finish(role, cut, wanted);
+                return writer.totals();
+            } finally {
+                StoredIndexes.invalidate(target);
             }
         }
+    }
 
-        private void store(ExportedEvents block) {
-            try {
-                var entity = begun.computeIfAbsent(
-                        block.getEntity(), id -> new ImportedEntity(target, id, () -> stopConsumers(id)));
-                entity.store(block);
-                if (block.getEnds()) begun.remove(block.getEntity());
-                var isNew = new Totals(block.getEnds() ? 1 : 0, block.getEventsCount(), block.hasSnapshot() ? 1 : 0);
-                tally.sum(Export.counted(block.getEntity(), isNew));
-            } catch (RuntimeException failed) {
-                failure.compareAndSet(null, failed);
-            }
+    /** Returns the role during the import. Unless it only adds to existing entities, nodes cannot start before its end. */
+    private StoredRole begin(ExportHeader header, String wanted, boolean isFirstFormat) {
+        var source = "the export of " + Instant.ofEpochMilli(header.getTimeMillis()) + " (" + header.getId() + ")"
+                + (wanted.isEmpty() ? "" : ", entities " + wanted);
+        var known = RoleChanges.read(target);
+        if (known.role().getKind() == StoreRole.Kind.RESTORING
+                && known.role().getSource().equals(source)) return known;
+        if (!known.isPrimary())
+            throw new TransferFailure("Nothing can be imported into this store, because " + RoleChanges.describe(known)
+                    + ": use an empty one, or see parvi promote --help");
+        if (isFirstFormat || CopiedLogs.hasAny(target, wanted)) return known;
+        return RoleChanges.store(
+                target,
+                known,
+                known.role().toBuilder().setKind(StoreRole.Kind.RESTORING).setSource(source));
+    }
+
+    private ExportCut storeAll(String name, ExportFile.Reader in, long size, StoreWriter writer) throws IOException {
+        var cut = ExportCut.getDefaultInstance();
+        var isWhole = false;
+        for (var block = in.next(); block.isPresent(); block = in.next()) {
+            isWhole = block.get().hasFooter();
+            if (block.get().hasCut()) cut = block.get().getCut();
+            writer.store(block.get());
+            progress.on(writer.totals(), size > 0 ? (double) in.position() / size : -1);
         }
+        writer.drain();
+        if (!isWhole) throw interrupted(name);
+        return cut;
+    }
+
+    private void finish(StoredRole role, ExportCut cut, String wanted) {
+        if (!role.isPrimary() && cut.getHasProgress()) StoreWriter.releaseConsumers(target, cut.getCatalog(), wanted);
+        var primary = RoleChanges.primary(role.role(), cut)
+                .setGeneration(RoleChanges.nextGeneration(role.role(), cut, InstantSource.system()))
+                .setLostSinceMillis(cut.getEarliestMillis());
+        RoleChanges.store(target, role, primary);
+    }
+
+    private static TransferFailure interrupted(String name) {
+        return new TransferFailure(
+                name + " is an interrupted export: all of it was processed, but it lacks the rest of the store");
     }
 }

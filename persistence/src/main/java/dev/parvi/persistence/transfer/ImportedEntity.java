@@ -1,6 +1,7 @@
 package dev.parvi.persistence.transfer;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.outcomes.OutcomeLog;
 import dev.parvi.persistence.EventLog.Append;
@@ -9,6 +10,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
+import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ExportedEvent;
 import dev.parvi.protobuf.ExportedEvents;
@@ -49,18 +51,48 @@ final class ImportedEntity {
     private final List<Record> gathered = new ArrayList<>();
     private long gatheredBytes;
 
-    /** @param beforeAppend called before each append, so not if the target has all events */
-    ImportedEntity(EventStore target, String entity, Runnable beforeAppend) {
+    /**
+     * @param isSame whether the target has no other history than that of the export
+     * @param beforeAppend called before each append, so not if the target has all events
+     */
+    ImportedEntity(EventStore target, String entity, boolean isSame, Runnable beforeAppend) {
+        this.isSame = isSame;
         this.beforeAppend = beforeAppend;
         this.target = target;
         this.entity = entity;
     }
 
-    void store(ExportedEvents block) {
-        if (head < 0) {
-            head = StoreRetries.get(() -> target.head(entity));
-            isSame = head == 0;
+    /** Stores events from the change feed. Only a purge may leave a gap before them. */
+    void storeChanges(ExportedEvents run) {
+        readHead(run.toBuilder().setContinues(true).build());
+        if (run.getFirst() > head + 1 && !entity.startsWith(CopiedLogs.OWN)) {
+            var first = StoredEvents.record(
+                    new StoredEvent(entity, run.getFirst(), "", run.getEvents(0).getRecord()));
+            if (!first.getType().isEmpty() && !CommandPipeline.isTombstone(first))
+                throw new TransferFailure("The copy of " + entity + " lacks the events from revision " + (head + 1)
+                        + " to " + (run.getFirst() - 1));
         }
+        store(run);
+        if (!isSame) requireSame(reached);
+        if (endsWithTombstone(run)) StoreRetries.get(() -> target.deleteSnapshots(entity, SnapshotRange.ALL));
+    }
+
+    static boolean endsWithTombstone(ExportedEvents block) {
+        if (block.getEventsCount() == 0 || block.getEntity().startsWith(CopiedLogs.OWN)) return false;
+        var last = block.getEvents(block.getEventsCount() - 1).getRecord();
+        return CommandPipeline.isTombstone(StoredEvents.record(new StoredEvent(block.getEntity(), 0, "", last)));
+    }
+
+    /** The start of a history that this block continues was compared with the target's before. */
+    private void readHead(ExportedEvents first) {
+        if (head >= 0) return;
+        head = StoreRetries.get(() -> target.head(entity));
+        if (first.getContinues()) reached = Math.min(head, first.getFirst() - 1);
+        isSame |= head == 0 || reached > 0;
+    }
+
+    void store(ExportedEvents block) {
+        readHead(block);
         if (block.getFirst() > reached + 1) addDeleted(block.getFirst() - 1);
         writer = "";
         for (var event : block.getEventsList()) add(event);
@@ -134,15 +166,12 @@ final class ImportedEntity {
      * has deleted cannot be compared, and need no protection.
      */
     private void requireSame(long revision) {
-        var there = new ArrayList<StoredEvent>(1);
-        StoreRetries.get(() -> {
-            there.clear();
-            return target.replay(entity, revision, revision, 1, there::add);
-        });
-        for (var event : there)
-            if (!event.writer().equals(writer) || !withoutIntent(event).equals(record))
-                throw new TransferFailure("The target has another " + entity + ": its event at revision " + revision
-                        + " differs. It was not changed; import into a store without this entity");
+        var there = StoreRetries.event(target, entity, revision);
+        if (there.isPresent()
+                && !(there.get().writer().equals(writer)
+                        && withoutIntent(there.get()).equals(record)))
+            throw new TransferFailure("The target has another " + entity + ": its event at revision " + revision
+                    + " differs. It was not changed; import into a store without this entity");
         isSame = true;
         delete();
     }

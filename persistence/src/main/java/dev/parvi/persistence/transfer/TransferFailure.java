@@ -1,7 +1,7 @@
 package dev.parvi.persistence.transfer;
 
 /** An export, an import or a check failed. The message is one sentence for the user. */
-public final class TransferFailure extends RuntimeException {
+public class TransferFailure extends RuntimeException {
     public TransferFailure(String sentence) {
         super(sentence);
     }
@@ -13,5 +13,12 @@ public final class TransferFailure extends RuntimeException {
     /** Returns what happened and what to do, in one sentence. */
     public String sentence() {
         return String.valueOf(getMessage());
+    }
+
+    /** A file of a backup is missing or damaged. */
+    public static final class Damage extends TransferFailure {
+        public Damage(String sentence) {
+            super(sentence);
+        }
     }
 }

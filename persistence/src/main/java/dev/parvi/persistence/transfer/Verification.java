@@ -10,7 +10,6 @@ import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.OutcomeRecord;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -92,11 +91,11 @@ public final class Verification {
                 if (next == before) break;
                 toLookUp.forEach(this::lookUp);
                 toLookUp.clear();
-                tally.add(Export.counted(extent.entity(), new Totals(0, read, 0)));
+                tally.add(CopiedLogs.counted(extent.entity(), new Totals(0, read, 0)));
                 read = 0;
             }
             var snapshot = StoreRetries.get(() -> store.load(extent.entity(), SnapshotRange.ALL));
-            tally.add(Export.counted(extent.entity(), new Totals(1, 0, snapshot.isPresent() ? 1 : 0)));
+            tally.add(CopiedLogs.counted(extent.entity(), new Totals(1, 0, snapshot.isPresent() ? 1 : 0)));
         }
 
         private void readPage() {
@@ -147,9 +146,8 @@ public final class Verification {
         private void lookUp(String key, long revision) {
             var found = StoreRetries.get(() -> store.find(extent.entity(), key));
             if (found.stream().anyMatch(event -> event.revision() == revision)) return;
-            var there = new ArrayList<StoredEvent>(1);
-            StoreRetries.get(() -> store.replay(extent.entity(), revision, revision, 1, there::add));
-            if (!there.isEmpty()) report(extent.entity(), revision, "is not found by its idempotency key");
+            if (StoreRetries.event(store, extent.entity(), revision).isPresent())
+                report(extent.entity(), revision, "is not found by its idempotency key");
         }
     }
 }

@@ -1,18 +1,24 @@
 /**
- * Exports a store to a file, imports it into another store, and verifies a store, while the nodes keep running.
+ * Copies a store while its nodes keep running: to a file, to a continuous backup or to a standby, and back. Also verifies stores.
  *
- * <p>Start with {@link dev.parvi.persistence.transfer.Export}, then {@link dev.parvi.persistence.transfer.Import}. The file format is
- * described in {@code export.proto}, and only {@code ExportFile} reads and writes it. {@link dev.parvi.persistence.transfer.Verification}
- * reads every event and reports damage. All three process entities in parallel.
+ * <p>Start with {@code StoreReader}, which turns a store into the blocks of {@code export.proto}, and {@code StoreWriter}, which stores them. {@link
+ * dev.parvi.persistence.transfer.Export}, {@link dev.parvi.persistence.transfer.Backup} and {@link dev.parvi.persistence.transfer.Standby} differ
+ * only in where the blocks go. Events are copied as the bytes that were stored, with their writers, so repeating a block is harmless.
  *
- * <p>The format is a stream of blocks, each with its length and a CRC-32C, so that it can be piped, needs little memory and survives an
- * interruption. A block contains events of one entity as the bytes that were stored: a release that reads old records also reads old
- * exports. Checkpoints contain the cursor of the listing; a file without a footer is incomplete.
+ * <p><b>Cuts.</b> No transaction spans a copy, because a long one is harmful where it is possible at all. The histories of the entities are therefore
+ * from different times. The reader notes the end of the change feed before them, and reads the feed from there afterwards, until it has everything
+ * that was stored meanwhile ({@link dev.parvi.persistence.ChangeFeed#awaitFeed}). The end of the feed is a <i>cut</i>: it has whole commands, and each
+ * effect with its cause. Outcomes and recorded steps are logs in the same feed.
  *
- * <p>There is no snapshot of the whole store, because a long-running one is harmful where it is possible at all. Each entity is exported up
- * to the revision that the listing has returned, so two entities of one export may be from different moments. An import appends with the
- * original writer ids: repeating it is recognised and harmless, and fencing keeps it from overwriting newer events. Revisions of deleted
- * events are appended as small placeholders and then deleted in the target.
+ * <p><b>Consumers.</b> A position and its timers are read before the feed, so the cut has every command that the position counts as sent, and the
+ * outcome of every timer that is gone. They may be a moment older than the cut, as after a crash. A cursor is valid in one store only, so a position is
+ * copied as the list of its unhandled events ({@code ProgressReader}, {@link dev.parvi.persistence.delivery.RestoredFeed}).
+ *
+ * <p><b>Deleted events</b> leave a gap. The writer appends small placeholders for them and deletes these, because revisions are never reused.
+ *
+ * <p><b>Roles.</b> The {@link dev.parvi.persistence.StoredRole} of the target keeps nodes away until a copy is complete, and says where an interrupted
+ * one continues. A {@link dev.parvi.persistence.transfer.Promotion} ends a standby, after a {@link dev.parvi.persistence.transfer.Seal} of its primary
+ * or with a new generation.
  */
 @NullMarked
 package dev.parvi.persistence.transfer;

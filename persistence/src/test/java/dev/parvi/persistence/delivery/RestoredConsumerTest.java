@@ -5,6 +5,7 @@ import static dev.parvi.persistence.delivery.VirtualNode.CONSUMER;
 import static dev.parvi.persistence.delivery.VirtualNode.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.Positions;
@@ -16,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,10 +29,50 @@ class RestoredConsumerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "ledger/"})
-    void after_an_import_a_consumer_waits_for_a_reset_and_then_finds_the_rejection(String prefix) throws IOException {
+    void after_an_import_a_consumer_continues_with_its_backlog_its_held_events_and_its_timers(String prefix)
+            throws IOException {
+        source.reactions.put("s/1", context -> send(context.at(context.time().plusSeconds(600)), "a", "Add", 70));
+        source.reactions.put("s-held/1", VirtualNode::fail);
+        source.add("s", 1).add("s-held", 1).start().pass(1).stop().add("s", 1).add("s-held", 1);
+        restore(prefix);
+        target.reactions.remove("s-held/1");
+
+        assertThat(target.start().add("s", 1).pass(60).received)
+                .containsExactlyInAnyOrder("s/2", "s/3", "s-held/1", "s-held/2");
+        assertThat(target.total("a")).isZero();
+        assertThat(target.pass(600).total("a")).isEqualTo(70);
+    }
+
+    @Test
+    void a_long_backlog_is_delivered_in_order_and_once_across_restarts_and_another_export() throws IOException {
+        source.add("s", 1).start().pass(1).stop();
+        for (var n = 0; n < 1_000; n++) source.add("s" + n, 1);
+        for (var n = 0; n < 700; n++) source.add("s", 1);
+        restore("");
+        var pages = new AtomicLong();
+        target.faults.put(
+                "feed",
+                any -> pages.incrementAndGet() > 12 ? CompletableFuture.failedFuture(new NotServing("away")) : null);
+        target.start().pass(1).kill();
+        var last = new VirtualNode();
+        copy(target, last, "");
+
+        assertThat(target.received).hasSizeBetween(1, 1_699);
+        target.received.addAll(last.start().pass(5).received);
+        assertThat(target.received).hasSize(1_700).doesNotHaveDuplicates();
+        assertThat(target.received.stream()
+                        .filter(event -> event.startsWith("s/"))
+                        .map(event -> Integer.parseInt(event.substring(2))))
+                .isSorted();
+    }
+
+    @Test
+    void after_an_import_into_a_store_with_entities_a_consumer_waits_for_a_reset_and_then_finds_the_rejection()
+            throws IOException {
         source.reactions.put("s/1", context -> send(context, "a", "Take", 70));
         source.add("s", 1).start().add("a", 100);
-        restore(prefix);
+        target.add("own", 1);
+        restore("");
 
         assertThat(target.start().pass(60).stop().start().pass(60).received).isEmpty();
         assertThat(target.stored(CONSUMER))
@@ -113,6 +155,10 @@ class RestoredConsumerTest {
     }
 
     private void restore(String prefix) throws IOException {
+        copy(source, target, prefix);
+    }
+
+    private static void copy(VirtualNode source, VirtualNode target, String prefix) throws IOException {
         var file = new ByteArrayOutputStream();
         new Export(source.events, prefix, (totals, share) -> {}).to(file);
         new Import(target.events, prefix, (totals, share) -> {})

@@ -36,7 +36,7 @@ final class InterruptedTransferTest {
     @Test
     void an_interrupted_export_can_be_resumed() throws IOException {
         // After the header, at two positions in the middle, and just before the last byte.
-        for (var length : new int[] {40, whole.length / 3, whole.length - 100_000, whole.length - 1}) {
+        for (var length : new int[] {120, whole.length / 3, whole.length - 100_000, whole.length - 1}) {
             Files.write(file(), Arrays.copyOf(whole, length));
             var totals = new Export(source, "", Progress.silent()).resume(file());
             assertThat(totals.entities()).isEqualTo(705);

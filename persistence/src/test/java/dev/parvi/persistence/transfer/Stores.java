@@ -4,7 +4,6 @@ import static dev.parvi.persistence.StoreClient.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.parvi.persistence.ClusterClaim;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
@@ -102,7 +101,6 @@ final class Stores {
         var theirs = contents(right);
         var ids = new TreeSet<>(ours.keySet());
         ids.addAll(theirs.keySet());
-        ids.remove(ClusterClaim.ENTITY);
         return ids.stream()
                 .filter(id -> !Objects.equals(ours.get(id), theirs.get(id)))
                 .map(id -> ours.get(id) + " became " + theirs.get(id))
@@ -115,8 +113,7 @@ final class Stores {
         do {
             var page = get(store.entities("", cursor, 300));
             for (var extent : page.entities())
-                if (!extent.entity().startsWith(EventStore.CONSUMERS + ".imports/"))
-                    all.put(extent.entity(), contents(store, extent));
+                if (CopiedLogs.isCopied(extent.entity(), "")) all.put(extent.entity(), contents(store, extent));
             cursor = page.next();
         } while (!cursor.isEmpty());
         return all;

@@ -6,6 +6,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.protobuf.StoreMember;
 import java.security.SecureRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -13,6 +14,8 @@ import java.util.stream.Collectors;
 /** Makes a process that is no node the only member of a store. Nodes that start meanwhile wait until it is closed. */
 public final class SoleWriter extends MembershipThread {
     private static final long START_SECONDS_MAX = 60;
+
+    private final CompletableFuture<String> excluded = new CompletableFuture<>();
 
     private SoleWriter(EventStore store, long id) {
         super(store, StoreMember.newBuilder().setId(id).build(), "", Quorums.ONE);
@@ -30,9 +33,11 @@ public final class SoleWriter extends MembershipThread {
                     .join();
             if (roster.has(id)) return writer;
             writer.close();
+            if (!roster.successor().isEmpty())
+                throw new UnusableStore("the store is sealed, and its data has moved to " + roster.successor());
             throw new UnusableStore(
                     roster.list().getCluster().isEmpty()
-                            ? "another import is running on this store; wait for its end"
+                            ? "another import is running on this store, or a restore or parvi follow; wait for its end"
                             : roster.list().getMembersList().stream()
                                     .map(StoreMember::getAddress)
                                     .collect(Collectors.joining(
@@ -58,9 +63,15 @@ public final class SoleWriter extends MembershipThread {
         return false;
     }
 
-    /** The store refuses the next write, which reports it. */
+    /** Completes when another process has taken the store. The store then refuses the writes of this one. */
+    public CompletableFuture<String> excluded() {
+        return excluded;
+    }
+
     @Override
-    public void onExcluded(String reason) {}
+    public void onExcluded(String reason) {
+        excluded.complete(reason);
+    }
 
     @Override
     public void close() {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "The file has the complete history of each entity up to some revision, with checksums.",
+            "The file has the store as it was at one moment, with its timers and the progress of consumers.",
             "",
             "Examples:",
             "  parvi export backup.parvi",

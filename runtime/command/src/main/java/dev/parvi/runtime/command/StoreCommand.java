@@ -1,8 +1,10 @@
 package dev.parvi.runtime.command;
 
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.transfer.Seal;
 import dev.parvi.runtime.cluster.StoreOwnership;
 import dev.parvi.runtime.config.NodeSettings;
+import dev.parvi.runtime.config.StartFailure;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,7 +16,11 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         commandListHeading = "%nCommands:%n",
         optionListHeading = "%nOptions:%n",
-        subcommands = {StoreCommand.MigrateCommand.class, StoreCommand.TakeOverCommand.class},
+        subcommands = {
+            StoreCommand.MigrateCommand.class,
+            StoreCommand.TakeOverCommand.class,
+            StoreCommand.SealCommand.class
+        },
         footer = {"", "Examples:", "  parvi store migrate --store cassandra://127.0.0.1:9042"})
 final class StoreCommand {
     @Command(
@@ -69,6 +75,30 @@ final class StoreCommand {
                 out.println("The store belongs to the cluster \"" + owner + "\".");
                 out.flush();
             }
+        }
+    }
+
+    @Command(
+            name = "seal",
+            description = "Closes an old primary for all nodes, including those that run or are frozen.",
+            sortOptions = false,
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footer = {
+                "",
+                "Use it after a forced promotion or a restore, as soon as the old store can be reached. Its data can",
+                "still be read. parvi promote --force opens it again."
+            })
+    static final class SealCommand extends StoreTask {
+        SealCommand() {
+            super("sealing");
+        }
+
+        @Override
+        int run(EventStore store, ProgressLine progress) {
+            Seal.apply(store, "another store");
+            out().println("The store is sealed. No node can acknowledge a command in it.");
+            return StartFailure.Exit.OK.code();
         }
     }
 }

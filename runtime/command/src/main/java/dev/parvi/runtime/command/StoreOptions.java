@@ -1,6 +1,8 @@
 package dev.parvi.runtime.command;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
+import dev.parvi.entity.text.Passwords;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.UnusableStore;
@@ -50,6 +52,29 @@ final class StoreOptions {
 
     static void put(Map<String, String> keys, String key, @Nullable Object value) {
         Optional.ofNullable(value).ifPresent(present -> keys.put(key, present.toString()));
+    }
+
+    /** Returns the same settings for another store. */
+    static Config withStore(Config config, String url) {
+        return config.withValue("parvi.persistence.store", ConfigValueFactory.fromAnyRef(url));
+    }
+
+    /** Opens a second store, which must exist. */
+    static EventStore openOther(Config config, String url) {
+        var other = withStore(config, url);
+        if (url.isBlank()) throw StartFailure.usage("--from must name a store, such as sqlite:data/parvi.db.");
+        requireExisting(other);
+        return open(other);
+    }
+
+    /** Returns a URL for other processes: without a password, and with an absolute path. */
+    static String shareable(String url) {
+        return url.startsWith(SQLITE)
+                ? SQLITE
+                        + Path.of(url.substring(SQLITE.length()))
+                                .toAbsolutePath()
+                                .normalize()
+                : Passwords.maskedValue(url);
     }
 
     /** Reports a missing store, because a mistyped path would otherwise look like an empty store. */

@@ -1,7 +1,6 @@
 package dev.parvi.runtime.command;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigValueFactory;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
@@ -21,12 +20,8 @@ import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.management.Json;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,8 +75,7 @@ final class VerifyCommand extends TransferCommand {
     @Option(names = "--export", paramLabel = "FILE", description = "Use this export instead of a store.")
     private @Nullable Path export;
 
-    private @Nullable Path temporary;
-
+    private final TemporaryStore temporary = new TemporaryStore();
     private final List<UserCode> loaded = new ArrayList<>();
     private final AtomicLong findings = new AtomicLong();
 
@@ -89,18 +83,9 @@ final class VerifyCommand extends TransferCommand {
         super("verifying");
     }
 
-    /** An export is read through a temporary store, which may be larger than the memory. */
     @Override
     Config config() {
-        if (export == null) return super.config();
-        try {
-            temporary = Files.createTempDirectory("parvi-verify");
-        } catch (IOException failure) {
-            throw StartFailure.of(
-                    StartFailure.Exit.MACHINE, "Temporary files cannot be created: " + failure.getMessage() + ".");
-        }
-        var store = "sqlite:" + temporary.resolve("parvi.db");
-        return super.config().withValue("parvi.persistence.store", ConfigValueFactory.fromAnyRef(store));
+        return export == null ? super.config() : temporary.in(super.config());
     }
 
     @Override
@@ -111,12 +96,7 @@ final class VerifyCommand extends TransferCommand {
     @Override
     void onClosed() {
         loaded.forEach(UserCode::close);
-        if (temporary == null) return;
-        try (var files = Files.walk(temporary)) {
-            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-        } catch (IOException failure) {
-            err().println("The temporary files in " + temporary + " could not be deleted: " + failure.getMessage());
-        }
+        temporary.delete(err());
     }
 
     @Override

@@ -1,0 +1,62 @@
+package dev.parvi.persistence.transfer;
+
+import dev.parvi.entity.delivery.StepLog;
+import dev.parvi.entity.outcomes.OutcomeLog;
+import dev.parvi.entity.ownership.Roster;
+import dev.parvi.persistence.ClusterClaim;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredRole;
+import java.util.Set;
+
+/** Decides which logs of a store belong to a copy of it. */
+final class CopiedLogs {
+    private static final Set<String> OF_ONE_STORE = Set.of(
+            ClusterClaim.ENTITY,
+            Roster.LOG,
+            StoredRole.LOG,
+            Spool.LOG,
+            EventStore.SCHEMAS,
+            EventStore.RPCS,
+            EventStore.CONSUMER_CATALOG,
+            EventStore.INDEXES);
+
+    /** The start of the names of Parvi's own logs. */
+    static final String OWN = ".";
+
+    private static final int PAGE = 500;
+
+    private CopiedLogs() {}
+
+    /** Returns whether the id is that of an entity with this prefix, or of a log about one. */
+    static boolean isCopied(String id, String prefix) {
+        return !isOfOneStore(id) && subjectOf(id).startsWith(prefix);
+    }
+
+    /** Returns what an entity adds to the totals. Users count their own entities and events, not the logs of Parvi. */
+    static Totals counted(String id, Totals totals) {
+        return isOfOneStore(id) || !subjectOf(id).equals(id) ? Totals.NONE : totals;
+    }
+
+    /** Returns whether the store has anything that a copy with this prefix could contain. */
+    static boolean hasAny(EventStore store, String prefix) {
+        var cursor = "";
+        do {
+            var at = cursor;
+            var page = StoreRetries.get(() -> store.entities(prefix, at, PAGE));
+            if (page.entities().stream().anyMatch(extent -> isCopied(extent.entity(), prefix))) return true;
+            cursor = page.next();
+        } while (!cursor.isEmpty());
+        return false;
+    }
+
+    /** Returns the entity that a log of outcomes or steps is about. Returns any other id unchanged. */
+    private static String subjectOf(String id) {
+        if (id.startsWith(OutcomeLog.PREFIX)) return id.substring(OutcomeLog.PREFIX.length());
+        return id.startsWith(StepLog.PREFIX) ? id.substring(id.indexOf('/', StepLog.PREFIX.length()) + 1) : id;
+    }
+
+    /** Returns whether the log is valid only in its store, such as the owner or a position in the change feed. */
+    private static boolean isOfOneStore(String id) {
+        return OF_ONE_STORE.contains(id) || id.startsWith(EventStore.CONSUMERS);
+    }
+}

@@ -1,0 +1,207 @@
+package dev.parvi.persistence.transfer;
+
+import dev.parvi.entity.CommandPipeline;
+import dev.parvi.persistence.EventLog.Append;
+import dev.parvi.persistence.EventLog.Appended;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.persistence.SnapshotLog.SnapshotRange;
+import dev.parvi.persistence.StoredEvents;
+import dev.parvi.persistence.StoredRole;
+import dev.parvi.persistence.schema.StoredIndexes;
+import dev.parvi.protobuf.BackupState;
+import dev.parvi.protobuf.ExportBlock;
+import dev.parvi.protobuf.ExportedEvents;
+import dev.parvi.protobuf.StoreRole;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Restores one cut of a backup in an empty store of any kind. No node can start on the store before the end. An interrupted restore continues. */
+public final class Restore {
+    private static final long SAVE_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final EventStore target;
+    private final BackupFiles files;
+    private final Progress progress;
+    private final InstantSource clock;
+    private StoredRole role;
+    private long savedNanos = System.nanoTime();
+
+    public Restore(EventStore target, BackupPlace place, Progress progress, InstantSource clock) {
+        this.target = target;
+        this.files = new BackupFiles(place);
+        this.progress = progress;
+        this.clock = clock;
+        this.role = RoleChanges.read(target);
+    }
+
+    /**
+     * What this run has restored.
+     *
+     * @param earliest every command that was acknowledged before this time is restored
+     * @param latest none after this time is
+     * @param changes the events since the base, of which its histories may have had some
+     * @param deleted the entities that were deleted again
+     */
+    public record Result(Instant earliest, Instant latest, Totals histories, long changes, long deleted) {}
+
+    /** Reads all files of a backup and returns their number. Throws {@link TransferFailure} if one is missing or damaged. */
+    public static long check(BackupPlace place, Progress progress) {
+        var files = new BackupFiles(place);
+        var last = files.state(files.requireRange().last());
+        var first = last.getBases(0).getFirst();
+        var count = last.getNumber() - first + 1;
+        files.forEach(
+                LongStream.rangeClosed(first, last.getNumber()),
+                file -> progress.on(Totals.NONE, (BackupFiles.stateIn(file).getNumber() - first + 1.0) / count));
+        return count;
+    }
+
+    /**
+     * Throws {@link TransferFailure} if the target is not empty, or a file is missing or damaged.
+     *
+     * @param time the last cut up to this time is restored; null for the last one
+     * @param undeletes whether entities that were deleted after the cut exist again
+     */
+    public Result run(@Nullable Instant time, boolean undeletes) {
+        var range = files.requireRange();
+        var cut = choose(time, range);
+        StoredIndexes.invalidate(target);
+        try (var writer = new StoreWriter(target, "", true)) {
+            if (!role.role().getRestoredCut()) restore(cut, writer);
+            var deleted = undeletes ? 0 : deleteAgain(cut.getNumber() + 1, range.last());
+            var earliest = cut.getCut().getEarliestMillis();
+            RoleChanges.store(
+                    target, role, RoleChanges.primary(role.role(), cut.getCut()).setLostSinceMillis(earliest));
+            return new Result(
+                    Instant.ofEpochMilli(earliest),
+                    Instant.ofEpochMilli(cut.getCut().getLatestMillis()),
+                    writer.totals(),
+                    writer.changes(),
+                    deleted);
+        }
+    }
+
+    /** An interrupted restore of the last cut keeps its cut, although the backup may have grown. */
+    private BackupState choose(@Nullable Instant time, BackupPlace.Range range) {
+        var isBegun =
+                role.role().getKind() == StoreRole.Kind.RESTORING && role.role().getRestoredFile() > 0;
+        // Fails if the last file is damaged, so that an earlier cut is not taken for the last one.
+        if (time == null && !isBegun) files.state(range.last());
+        var cut = time == null && isBegun
+                ? files.state(role.role().getRestoredFile())
+                : files.cutAt(time == null ? Instant.MAX : time, range);
+        if (isBegun && role.role().getCut().equals(cut.getCut())) return cut;
+        if (!role.isPrimary()) throw new TransferFailure("The target must be empty, but " + RoleChanges.describe(role));
+        if (CopiedLogs.hasAny(target, "")) throw new TransferFailure("The target must be empty, but it has entities");
+        // The store may have been restored before, and have written later files.
+        var latest = files.cutAt(Instant.MAX, range).getCut();
+        save(StoreRole.newBuilder()
+                .setKind(StoreRole.Kind.RESTORING)
+                .setSource("the backup in " + files.place() + " at " + Instant.ofEpochMilli(cut.getTimeMillis()))
+                .setId(RoleChanges.idAfter(cut.getStoreId()))
+                .setGeneration(RoleChanges.nextGeneration(role.role(), latest, clock))
+                .setRestoredFile(cut.getNumber())
+                .setCut(cut.getCut()));
+        return cut;
+    }
+
+    /** The files of a base also have changes, which may precede the histories that they continue. So all histories come first. */
+    private void restore(BackupState cut, StoreWriter writer) {
+        var base = cut.getBasesList().stream()
+                .filter(each -> each.getLast() > 0)
+                .reduce((older, newer) -> newer)
+                .orElseThrow();
+        var firstHistories = Math.max(base.getFirst(), role.role().getRestoredHistories() + 1);
+        var onlyHistories = new HashSet<Long>();
+        var total = base.getLast() + cut.getNumber() - 2.0 * base.getFirst() + 2;
+        files.forEach(LongStream.rangeClosed(firstHistories, base.getLast()), file -> {
+            var number = BackupFiles.stateIn(file).getNumber();
+            file.stream().filter(ExportBlock::hasEvents).forEach(writer::store);
+            if (file.stream().allMatch(block -> block.hasEvents() || block.hasHeader() || block.hasFooter()))
+                onlyHistories.add(number);
+            report(writer, (number - base.getFirst() + 1) / total);
+            if (isSaveDue()) save(writer, role.role().toBuilder().setRestoredHistories(number));
+        });
+        save(writer, role.role().toBuilder().setRestoredHistories(base.getLast()));
+        var stored = role.role().getRestoredChanges();
+        files.forEach(
+                LongStream.rangeClosed(base.getFirst(), cut.getNumber()).filter(n -> !onlyHistories.contains(n)),
+                file -> {
+                    var number = BackupFiles.stateIn(file).getNumber();
+                    file.stream()
+                            .filter(block -> !block.hasEvents())
+                            .forEach(number <= stored ? writer::skip : writer::store);
+                    report(writer, 1 - (cut.getNumber() - number) / total);
+                    if (number > stored && isSaveDue())
+                        save(writer, role.role().toBuilder().setRestoredChanges(number));
+                });
+        writer.flush(true);
+        if (cut.getCut().getHasProgress()) StoreWriter.releaseConsumers(target, StoreRetries.catalog(target), "");
+        save(role.role().toBuilder().setRestoredCut(true));
+    }
+
+    private void report(StoreWriter writer, double share) {
+        progress.on(writer.totals().plus(new Totals(0, writer.changes(), 0)), share);
+    }
+
+    private boolean isSaveDue() {
+        return System.nanoTime() - savedNanos > SAVE_EVERY_NANOS;
+    }
+
+    private void save(StoreWriter writer, StoreRole.Builder next) {
+        writer.drain();
+        save(next);
+    }
+
+    private void save(StoreRole.Builder next) {
+        role = RoleChanges.store(target, role, next);
+        savedNanos = System.nanoTime();
+    }
+
+    /** Repeats the deletions in these files as new events, so that consumers receive them. Returns their number. */
+    private long deleteAgain(long firstFile, long lastFile) {
+        var deleted = new AtomicLong();
+        try {
+            files.forEach(
+                    LongStream.rangeClosed(firstFile, lastFile),
+                    file -> file.stream()
+                            .flatMap(block -> Stream.concat(
+                                    Stream.of(block.getEvents()), block.getChanges().getRunsList().stream()))
+                            .filter(ImportedEntity::endsWithTombstone)
+                            .forEach(events -> deleted.addAndGet(delete(events) ? 1 : 0)));
+        } catch (TransferFailure.Damage damaged) {
+            throw new TransferFailure(
+                    damaged.sentence()
+                            + ". It may have later deletions: repeat the command with --undelete to finish without them",
+                    damaged);
+        }
+        return deleted.get();
+    }
+
+    private boolean delete(ExportedEvents later) {
+        var entity = later.getEntity();
+        long head = StoreRetries.get(() -> target.head(entity));
+        var last = head == 0 ? Optional.<StoredEvent>empty() : StoreRetries.event(target, entity, head);
+        if (last.isEmpty() || CommandPipeline.isTombstone(StoredEvents.record(last.get()))) return false;
+        var record = later.getEvents(later.getEventsCount() - 1).getRecord();
+        var tombstone = StoredEvents.require(new StoredEvent(entity, head + 1, "", record)).toBuilder()
+                .clearOutcome()
+                .setGeneration(role.role().getGeneration());
+        var append = new Append(
+                entity, head, UUID.randomUUID().toString(), List.of(StoredEvents.toRecord(tombstone.build())));
+        if (!(StoreRetries.get(() -> target.append(append)) instanceof Appended))
+            throw new TransferFailure("Another writer has changed " + entity + " in the target during the restore");
+        StoreRetries.get(() -> target.deleteSnapshots(entity, SnapshotRange.ALL));
+        return true;
+    }
+}
