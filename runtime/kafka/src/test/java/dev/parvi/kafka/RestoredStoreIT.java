@@ -1,0 +1,132 @@
+package dev.parvi.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.PositionLog;
+import dev.parvi.entity.util.Generations;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredRole;
+import dev.parvi.persistence.delivery.StoreAdapter;
+import dev.parvi.protobuf.StoreRole;
+import dev.parvi.servers.kafka.KafkaServer;
+import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.cluster.Fault;
+import dev.parvi.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies an older SQLite file back while the topics and the consumer group stay as they are. */
+class RestoredStoreIT {
+    private static final Duration SOON = Duration.ofSeconds(90);
+    private static final long GENERATION = 500_000;
+    private static final long SECOND = Generations.shown(2, GENERATION);
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void lost_records_are_received_again_and_each_event_is_published_once() throws IOException {
+        var data = folder.resolve("nodes");
+        var backup = Files.createDirectory(folder.resolve("backup"));
+        try (var broker = KafkaServer.start(folder.resolve("kafka"), 0);
+                var topics = new Topics(broker.address());
+                var cluster = start(broker, topics)) {
+            topics.send("deposits", "alice", "{\"amount\": 1}");
+            awaitEvents(topics, 1);
+            // This record is older than the backup, but becomes a command after it.
+            cluster.apply(Fault.terminate("A"));
+            topics.send("deposits", "alice", "{\"amount\": 10}");
+            topics.flush();
+            copy(data, backup);
+            var lostSince = System.currentTimeMillis();
+            cluster.apply(Fault.restart("A"));
+            awaitEvents(topics, 2);
+            deposit(cluster, "alice", 1000);
+            for (var n = 0; n < 8; n++) deposit(cluster, "lost" + n, 1);
+            awaitEvents(topics, 11);
+
+            cluster.apply(Fault.terminate("A"));
+            copy(backup, data);
+            try (var store = open(data)) {
+                var role = StoreRole.newBuilder().setGeneration(GENERATION).setLostSinceMillis(lostSince);
+                assertThat(StoredRole.read(store)
+                                .join()
+                                .replace(store, role.build())
+                                .join())
+                        .isPresent();
+            }
+            cluster.apply(Fault.restart("A"));
+            awaitEvents(topics, 12);
+            assertThat(deposit(cluster, "alice", 100)).contains("\"111\"");
+            for (var n = 0; n < 8; n++) deposit(cluster, "new" + n, 1);
+            awaitEvents(topics, 21);
+
+            assertThat(topics.read("events"))
+                    .filteredOn(record -> record.key().equals("alice"))
+                    .map(record -> Topics.header(record, "ce_id"))
+                    .map(id -> Long.parseLong(id.substring("account/alice/".length())))
+                    .containsExactly(1L, 2L, 3L, SECOND, SECOND + 1);
+            try (var store = open(data)) {
+                await().atMost(SOON)
+                        .untilAsserted(() -> assertThat(marked(store)).noneMatch(entity -> entity.contains("lost")));
+            }
+        }
+    }
+
+    private TestCluster start(KafkaServer broker, Topics topics) {
+        topics.create("deposits", "events");
+        return TestCluster.startInOneJvm(
+                folder.resolve("nodes"),
+                1,
+                List.of(
+                        "--set", "parvi.kafka.servers=" + broker.address(),
+                        "--set", "parvi.kafka.in=[{topic = deposits, entity = account, method = Deposit}]",
+                        "--set", "parvi.kafka.out=[{entity = account, topic = events, exactly-once = on}]"));
+    }
+
+    private static String deposit(TestCluster cluster, String id, int amount) throws IOException {
+        var response =
+                TestNode.send("POST", cluster.url() + "/account/" + id + "/deposit", "{\"amount\": " + amount + "}");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
+    }
+
+    private static void awaitEvents(Topics topics, int count) {
+        await().atMost(SOON).until(() -> topics.read("events").size(), size -> size >= count);
+    }
+
+    /** Returns the entities in the marks of the publisher. */
+    private static List<String> marked(EventStore store) {
+        return IntStream.range(0, DeliveryStore.WORKERS)
+                .mapToObj(worker -> new PositionLog(new StoreAdapter(store), "account-to-events", worker)
+                        .read()
+                        .join()
+                        .orElseThrow())
+                .flatMap(position -> position.getMark().getRevisionsMap().keySet().stream())
+                .toList();
+    }
+
+    private static EventStore open(Path data) {
+        return EventStore.open(
+                ConfigFactory.parseMap(Map.of("parvi.persistence.store", "sqlite:" + data.resolve("parvi.db")))
+                        .withFallback(ConfigFactory.load()));
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        assertThat(from.resolve("parvi.db")).exists();
+        for (var name : List.of("parvi.db", "parvi.db-wal", "parvi.db-shm")) {
+            Files.deleteIfExists(to.resolve(name));
+            if (Files.exists(from.resolve(name))) Files.copy(from.resolve(name), to.resolve(name));
+        }
+    }
+}
