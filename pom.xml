@@ -25,6 +25,7 @@
     <module>testkit/servers</module>
     <module>persistence/cassandra</module>
     <module>persistence/postgres</module>
+    <module>persistence/s3</module>
     <module>sharding</module>
     <module>http-api/client</module>
     <module>http-api</module>
@@ -77,6 +78,7 @@
     <sqlite.version>3.53.4.0</sqlite.version>
     <postgresql.version>42.7.14</postgresql.version>
     <flyway.version>13.12.1</flyway.version>
+    <aws.version>2.59.7</aws.version>
     <jackson.version>2.20.1</jackson.version>
     <!-- Newer than that of protobuf-java-util. -->
     <gson.version>2.13.2</gson.version>
@@ -208,6 +210,26 @@
       </dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-jdk</artifactId><version>${opentelemetry.version}</version></dependency>
       <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>${opentelemetry.proto.version}</version></dependency>
+      <!-- The JDK's HTTP client replaces the two larger ones that each service brings. -->
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws.version}</version></dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>com.google.cloud.tools</groupId><artifactId>jib-core</artifactId><version>${jib.version}</version></dependency>
       <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>${helm.java.version}</version></dependency>
       <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>linux-amd64</artifactId><version>${helm.java.version}</version></dependency>

@@ -16,6 +16,7 @@
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-command</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-client</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-kafka</artifactId></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence-s3</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-spring-boot-starter</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-servers</artifactId></dependency>

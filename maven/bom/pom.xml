@@ -47,6 +47,7 @@
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence-sqlite</artifactId><version>${parvi.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence-postgres</artifactId><version>${parvi.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence-cassandra</artifactId><version>${parvi.version}</version></dependency>
+      <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence-s3</artifactId><version>${parvi.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-command</artifactId><version>${parvi.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-kafka</artifactId><version>${parvi.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-spring-boot-starter</artifactId><version>${parvi.version}</version></dependency>

@@ -16,6 +16,7 @@
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-command</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-kafka</artifactId></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence-s3</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-drill</artifactId></dependency>
     <dependency>
       <groupId>dev.parvi</groupId>

@@ -16,6 +16,7 @@ final class ModuleRules {
             Map.entry("persistence/sqlite", List.of("persistence")),
             Map.entry("persistence/postgres", List.of("persistence")),
             Map.entry("persistence/cassandra", List.of("persistence")),
+            Map.entry("persistence/s3", List.of("persistence")),
             Map.entry("sharding", List.of("entity", "telemetry")),
             Map.entry("http-api", List.of("entity", "telemetry")),
             Map.entry("runtime", List.of("persistence", "sharding", "http-api")),

@@ -31,6 +31,7 @@ final class SettingsReference {
             "parvi.persistence",
             "parvi.persistence.postgres",
             "parvi.persistence.cassandra",
+            "parvi.persistence.s3",
             "parvi.metrics",
             "parvi.traces",
             "parvi.kafka",

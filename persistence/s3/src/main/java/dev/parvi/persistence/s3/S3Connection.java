@@ -1,0 +1,132 @@
+package dev.parvi.persistence.s3;
+
+import dev.parvi.persistence.transfer.TransferFailure;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Function;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** The SDK's client, with time limits and retries. Converts its failures to one sentence each. */
+final class S3Connection implements AutoCloseable {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final int ATTEMPTS = 4;
+
+    private final S3Location location;
+    private final S3Settings settings;
+    private final DefaultCredentialsProvider credentials =
+            DefaultCredentialsProvider.builder().build();
+    private final S3Client client;
+
+    S3Connection(S3Location location, S3Settings settings) {
+        this.location = location;
+        this.settings = settings;
+        // 409 means that a concurrent write of the key has no outcome yet.
+        var retries = AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                .maxAttempts(ATTEMPTS)
+                .retryOnException(failure -> failure instanceof S3Exception answer && answer.statusCode() == 409)
+                .build();
+        var builder = S3Client.builder()
+                .region(region(settings))
+                .credentialsProvider(this::resolveCredentials)
+                // A connection that falls silent leaves time for another attempt.
+                .httpClientBuilder(UrlConnectionHttpClient.builder()
+                        .connectionTimeout(CONNECT_TIMEOUT)
+                        .socketTimeout(settings.timeout().dividedBy(2)))
+                .overrideConfiguration(
+                        calls -> calls.apiCallTimeout(settings.timeout()).retryStrategy(retries))
+                // Some servers refuse the SDK's chunks with trailing checksums, or store them as content. Uploads have
+                // Content-MD5 instead.
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+                .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false));
+        if (settings.endpoint() != null)
+            builder.endpointOverride(settings.endpoint()).forcePathStyle(true);
+        this.client = builder.build();
+    }
+
+    private static Region region(S3Settings settings) {
+        if (!settings.region().isEmpty()) return Region.of(settings.region());
+        try {
+            return new DefaultAwsRegionProviderChain().getRegion();
+        } catch (SdkException none) {
+            throw new TransferFailure(
+                    "The region of the bucket is unknown: set " + S3Settings.REGION + " or AWS_REGION", none);
+        }
+    }
+
+    private AwsCredentials resolveCredentials() {
+        try {
+            return credentials.resolveCredentials();
+        } catch (SdkException none) {
+            throw new MissingCredentials(none);
+        }
+    }
+
+    /** The action is a verb with the backup as its object, such as "write to". */
+    <T> T call(String action, Function<S3Client, T> request) throws IOException {
+        var start = "Cannot " + action + " " + location + ": ";
+        try {
+            return request.apply(client);
+        } catch (AbortedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(start + "the thread was interrupted");
+        } catch (S3Exception answer) {
+            throw new IOException(start + reason(answer), answer);
+        } catch (MissingCredentials none) {
+            throw new IOException(
+                    start
+                            + "there are no credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, an AWS profile, or a role of the pod or machine",
+                    none.getCause());
+        } catch (ApiCallTimeoutException late) {
+            throw new IOException(start + settings.server() + " did not answer within " + S3Settings.TIMEOUT, late);
+        } catch (SdkException | UncheckedIOException failure) {
+            Throwable root = failure;
+            while (root.getCause() != null) root = root.getCause();
+            throw new IOException(start + "the request to " + settings.server() + " failed (" + root + ")", failure);
+        }
+    }
+
+    /** Omits the server's own text, which may repeat parts of the credentials. */
+    private String reason(S3Exception answer) {
+        var details = answer.awsErrorDetails();
+        var code = Objects.requireNonNullElse(details.errorCode(), "");
+        var status = (answer.statusCode() + " " + code).strip();
+        if (code.equals("NoSuchBucket")) return settings.server() + " has no bucket " + location.bucket();
+        if (answer.statusCode() == 301 || code.equals("AuthorizationHeaderMalformed"))
+            return "the bucket is in another region; set " + S3Settings.REGION
+                    + details.sdkHttpResponse()
+                            .firstMatchingHeader("x-amz-bucket-region")
+                            .map(" to "::concat)
+                            .orElse("");
+        if (answer.statusCode() == 401 || answer.statusCode() == 403)
+            return settings.server() + " denied access (" + status + "); check the credentials and their permissions";
+        return settings.server() + " answered " + status;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        credentials.close();
+    }
+
+    private static final class MissingCredentials extends RuntimeException {
+        MissingCredentials(SdkException cause) {
+            super(cause);
+        }
+    }
+}
