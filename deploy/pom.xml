@@ -29,6 +29,7 @@
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-runtime</artifactId><scope>test</scope></dependency>
     <!-- The tests load the settings of the chart. -->
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence-cassandra</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence-s3</artifactId><scope>test</scope></dependency>
     <!-- The image contains the build output of this dependency. -->
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-distribution</artifactId><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId><scope>test</scope></dependency>

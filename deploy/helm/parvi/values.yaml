@@ -28,6 +28,26 @@ store:
     size: 10Gi
     storageClass: ""
 
+# Continuous backup. See docs/backup.md.
+backup:
+  # s3://BUCKET/PATH, or /backup or a folder in it, on the volume below. Empty: no backup.
+  to: ""
+  # How far back a restore can go.
+  keep: 30d
+  s3:
+    # The URL of a server other than Amazon S3, such as https://s3.example.org:9000.
+    endpoint: ""
+    # The region of the bucket; most other servers accept us-east-1. Empty: AWS_REGION, which EKS sets in pods with a role.
+    region: ""
+    # A secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Empty: the role of the service account.
+    secret: ""
+  # The volume at /backup, which all pods must be able to write, such as {persistentVolumeClaim: {claimName: backup}}.
+  volume: {}
+
+serviceAccount:
+  # Such as eks.amazonaws.com/role-arn, for a role that may use the bucket of the backup.
+  annotations: {}
+
 # A Cassandra for tests, instead of store.url. Do not use it in production: it has no backups, no repairs and no authentication.
 cassandra:
   enabled: false

@@ -28,6 +28,18 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if and .Values.store.url .Values.cassandra.enabled }}
 {{- fail (printf "cassandra.enabled is true, but store.url is %s: the Cassandra would not be used. Set only one of them." .Values.store.url) }}
 {{- end }}
+{{- if not (regexMatch "^$|^s3://[\\w.-]+(/[^?]*)?$|^/backup(/|$)" .Values.backup.to) }}
+{{- fail "backup.to must be s3://BUCKET/PATH without credentials, or /backup or a folder in it." }}
+{{- end }}
+{{- if and (hasPrefix "/" .Values.backup.to) (not .Values.backup.volume) }}
+{{- fail "backup.to is a folder, but backup.volume is empty: the pods would have no place for the backup." }}
+{{- end }}
+{{- if not (regexMatch "^$|^https?://[^@?#]+$" .Values.backup.s3.endpoint) }}
+{{- fail "backup.s3.endpoint must be a URL such as https://s3.example.org:9000; credentials belong in backup.s3.secret." }}
+{{- end }}
+{{- if and .Values.backup.s3.endpoint (not .Values.backup.s3.region) }}
+{{- fail "backup.s3.endpoint is set, but backup.s3.region is empty: most servers accept us-east-1." }}
+{{- end }}
 {{- if and .Values.samples .Values.entities }}
 {{- fail "samples is true, but entities is set too: a node can serve only one of them." }}
 {{- end }}
@@ -159,6 +171,15 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 {{- $_ := set $settings "parvi.node.formation.nodes" (include "parvi.nodes" . | int) }}
 {{- $_ := set $settings "parvi.node.formation.give-up-after" "170s" }}
+{{- end }}
+{{- with .Values.backup.to }}
+{{- $_ := set $settings "parvi.backup.to" . }}
+{{- $_ := set $settings "parvi.backup.keep" $.Values.backup.keep }}
+{{- end }}
+{{- range $key, $value := pick .Values.backup.s3 "endpoint" "region" }}
+{{- if $value }}
+{{- $_ := set $settings (printf "parvi.persistence.s3.%s" $key) $value }}
+{{- end }}
 {{- end }}
 {{- range $key, $from := .Values.secrets }}
 {{- $_ := set $settings (printf "%s-file" $key) (printf "/secrets/settings/%s" $key) }}

@@ -3,6 +3,9 @@ kind: ServiceAccount
 metadata:
   name: {{ .Release.Name }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
+  {{- with .Values.serviceAccount.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 automountServiceAccountToken: false
 ---
 apiVersion: apps/v1
@@ -31,6 +34,10 @@ spec:
         # Changed settings restart the pods. The number of nodes does so only above five, because common timeouts depend on it then.
         {{- $nodes := max 5 (include "parvi.nodes" . | int) | printf "nodes = %d" }}
         parvi.dev/settings: {{ regexReplaceAll "nodes = .*" (include "parvi.settings" .) $nodes | sha256sum | trunc 16 }}
+        {{- with .Values.serviceAccount.annotations }}
+        # A pod gets the role of its service account only when it is created.
+        parvi.dev/service-account: {{ toJson . | sha256sum | trunc 16 | quote }}
+        {{- end }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -79,6 +86,11 @@ spec:
             {{- with .Values.store.secrets }}
             {{- include "parvi.secrets" $ | trim | nindent 12 }}
             {{- end }}
+          {{- with .Values.backup.s3.secret }}
+          envFrom:
+            - secretRef:
+                name: {{ . | quote }}
+          {{- end }}
           ports:
             - name: http
               containerPort: {{ .Values.ports.http }}
@@ -132,6 +144,10 @@ spec:
             {{- if .Values.secrets }}
             {{- include "parvi.secretMount" . | nindent 12 }}
             {{- end }}
+            {{- if .Values.backup.volume }}
+            - name: backup
+              mountPath: /backup
+            {{- end }}
             {{- if .Values.entities }}
             - name: entities
               mountPath: /entities
@@ -154,6 +170,10 @@ spec:
         {{- end }}
         {{- if .Values.secrets }}
         {{- include "parvi.secretVolume" . | nindent 8 }}
+        {{- end }}
+        {{- with .Values.backup.volume }}
+        - name: backup
+          {{- toYaml . | nindent 10 }}
         {{- end }}
         {{- with .Values.entities }}
         - name: entities

@@ -394,6 +394,54 @@ class ChartTest {
         }
     }
 
+    @Test
+    void nodes_get_the_bucket_of_the_backup_and_its_credentials(@TempDir Path folder) throws IOException {
+        var values = Map.of(
+                "backup.to", "s3://backups/shop",
+                "backup.keep", "7d",
+                "backup.s3.endpoint", "https://s3.example.org:9000",
+                "backup.s3.region", "us-east-1",
+                "backup.s3.secret", "parvi-backup");
+        var file = Files.writeString(
+                folder.resolve("parvi.conf"),
+                only("ConfigMap", "small", values).at("/data/parvi.conf").textValue());
+        var config = LayeredSettings.of(Map.of(), List.of(file), Map.of()).effective();
+        assertThat(config.getString("parvi.backup.to")).isEqualTo("s3://backups/shop");
+        assertThat(config.getDuration("parvi.backup.keep")).hasDays(7);
+        assertThat(config.getString("parvi.persistence.s3.endpoint")).isEqualTo("https://s3.example.org:9000");
+        assertThat(config.getString("parvi.persistence.s3.region")).isEqualTo("us-east-1");
+
+        var nodes = only("StatefulSet", "small", values);
+        assertThat(ApiObjects.unknownFields(nodes)).isEmpty();
+        assertThat(nodes.at("/spec/template/spec/containers/0/envFrom/0/secretRef/name")
+                        .textValue())
+                .isEqualTo("parvi-backup");
+    }
+
+    @Test
+    void a_backup_in_a_folder_is_on_a_writable_volume() throws IOException {
+        var values = Map.of("backup.to", "/backup/shop", "backup.volume.persistentVolumeClaim.claimName", "shared");
+        assertThat(only("ConfigMap", "dev", values).at("/data/parvi.conf").textValue())
+                .contains("parvi.backup.to = \"/backup/shop\"", "parvi.backup.keep = \"30d\"");
+        var pod = only("StatefulSet", "dev", values).at("/spec/template/spec");
+        assertThat(pod.get("volumes").toString())
+                .contains("{\"name\":\"backup\",\"persistentVolumeClaim\":{\"claimName\":\"shared\"}}");
+        assertThat(pod.at("/containers/0/volumeMounts").toString())
+                .contains("{\"name\":\"backup\",\"mountPath\":\"/backup\"}");
+    }
+
+    @Test
+    void a_new_role_of_the_service_account_restarts_the_pods() throws IOException {
+        var key = "serviceAccount.annotations.eks\\.amazonaws\\.com/role-arn";
+        var account = only("ServiceAccount", "small", Map.of(key, "backup"));
+        assertThat(ApiObjects.unknownFields(account)).isEmpty();
+        assertThat(account.at("/metadata/annotations/eks.amazonaws.com~1role-arn")
+                        .textValue())
+                .isEqualTo("backup");
+        assertThat(only("StatefulSet", "small", Map.of(key, "backup")).at("/spec/template"))
+                .isNotEqualTo(only("StatefulSet", "small", Map.of(key, "other")).at("/spec/template"));
+    }
+
     private static List<String> security(Map<String, ?> more) throws IOException {
         return only("ConfigMap", "small", more)
                 .at("/data/parvi.conf")
@@ -446,6 +494,13 @@ class ChartTest {
         "settings.Parvi, 1, Parvi",
         "settings.parvi\\.http\\.port, 1, parvi.http.port",
         "secrets.payments\\.key, hunter2, payments.key",
+        "backup.to, /data/backup, backup.to must be",
+        "backup.to, s3://ann:hush@bucket/path, backup.to must be",
+        "backup.to, /backup, backup.volume is empty",
+        "backup.keep, long, keep",
+        "backup.s3.endpoint, https://ann:hush@s3.example.org, backup.s3.secret",
+        "backup.s3.endpoint, https://s3.example.org, backup.s3.region is empty",
+        "settings.parvi\\.backup\\.to, /data, parvi.backup.to",
         "ports.http, 9080, ports",
         "service.type, LoadBalancer, networkPolicy.clients is empty",
         "service.type, Cluster, type",
