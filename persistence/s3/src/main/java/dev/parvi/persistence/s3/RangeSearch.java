@@ -40,7 +40,7 @@ record RangeSearch(S3Connection connection, S3Location location) {
                 .maxKeys(PAGE_KEYS)
                 .build();
         var end = location.key(BackupPlace.nameOf(NUMBER_MAX));
-        return connection.call("list", client -> {
+        return connection.call(client -> {
             var numbers = new LongSummaryStatistics();
             for (var listed : client.listObjectsV2Paginator(request)) {
                 for (var object : listed.contents()) {

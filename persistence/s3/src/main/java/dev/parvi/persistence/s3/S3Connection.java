@@ -21,7 +21,7 @@ import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** The SDK's client, with time limits and retries. Converts its failures to one sentence each. */
+/** The SDK's client, with time limits and retries. Converts its failures to {@link IOException}. */
 final class S3Connection implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int ATTEMPTS = 4;
@@ -77,27 +77,25 @@ final class S3Connection implements AutoCloseable {
         }
     }
 
-    /** The action is a verb with the backup as its object, such as "write to". */
-    <T> T call(String action, Function<S3Client, T> request) throws IOException {
-        var start = "Cannot " + action + " " + location + ": ";
+    /** The message of a failure is only the reason: callers add the location and what they were doing. */
+    <T> T call(Function<S3Client, T> request) throws IOException {
         try {
             return request.apply(client);
         } catch (AbortedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException(start + "the thread was interrupted");
+            throw new InterruptedIOException("the thread was interrupted");
         } catch (S3Exception answer) {
-            throw new IOException(start + reason(answer), answer);
+            throw new IOException(reason(answer), answer);
         } catch (MissingCredentials none) {
             throw new IOException(
-                    start
-                            + "there are no credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, an AWS profile, or a role of the pod or machine",
+                    "there are no credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, an AWS profile, or a role of the pod or machine",
                     none.getCause());
         } catch (ApiCallTimeoutException late) {
-            throw new IOException(start + settings.server() + " did not answer within " + S3Settings.TIMEOUT, late);
+            throw new IOException(settings.server() + " did not answer within " + S3Settings.TIMEOUT, late);
         } catch (SdkException | UncheckedIOException failure) {
             Throwable root = failure;
             while (root.getCause() != null) root = root.getCause();
-            throw new IOException(start + "the request to " + settings.server() + " failed (" + root + ")", failure);
+            throw new IOException("the request to " + settings.server() + " failed (" + root + ")", failure);
         }
     }
 

@@ -55,7 +55,7 @@ final class S3Place implements BackupPlace {
     }
 
     private IOException withoutConditions() {
-        return new IOException("Cannot write to " + location + ": " + settings.server()
+        return new IOException(settings.server()
                 + " does not support conditional writes (If-None-Match), so two writers could destroy the backup");
     }
 
@@ -72,7 +72,7 @@ final class S3Place implements BackupPlace {
         var body = RequestBody.fromContentProvider(
                 () -> new ByteArrayInputStream(content), content.length, "application/octet-stream");
         try {
-            connection.call("write to", client -> client.putObject(request, body));
+            connection.call(client -> client.putObject(request, body));
             return true;
         } catch (IOException failure) {
             var status = failure.getCause() instanceof S3Exception answer ? answer.statusCode() : 0;
@@ -84,7 +84,7 @@ final class S3Place implements BackupPlace {
     }
 
     private boolean isCreatedBy(String upload, String key) throws IOException {
-        return connection.call("read from", client -> {
+        return connection.call(client -> {
             try {
                 var metadata = client.headObject(
                                 head -> head.bucket(location.bucket()).key(key))
@@ -99,7 +99,7 @@ final class S3Place implements BackupPlace {
 
     @Override
     public Optional<byte[]> read(long number) throws IOException {
-        return connection.call("read from", client -> {
+        return connection.call(client -> {
             try {
                 var object = client.getObjectAsBytes(
                         get -> get.bucket(location.bucket()).key(keyOf(number)));
@@ -117,10 +117,8 @@ final class S3Place implements BackupPlace {
 
     private void remove(String key) throws IOException {
         try {
-            connection.call(
-                    "delete from",
-                    client -> client.deleteObject(
-                            delete -> delete.bucket(location.bucket()).key(key)));
+            connection.call(client -> client.deleteObject(
+                    delete -> delete.bucket(location.bucket()).key(key)));
         } catch (IOException failure) {
             // Unlike Amazon S3, some servers report a missing object.
             if (!(failure.getCause() instanceof NoSuchKeyException)) throw failure;

@@ -135,10 +135,7 @@ class S3FaultsIT {
             fail(exchange, status, code);
         });
         try (var place = open("")) {
-            assertThatIOException()
-                    .isThrownBy(() -> place.create(1, CONTENT))
-                    .withMessageStartingWith("Cannot write to s3://bucket/path: ")
-                    .withMessageContaining(reason);
+            assertThatIOException().isThrownBy(() -> place.create(1, CONTENT)).withMessageContaining(reason);
         }
     }
 

@@ -64,7 +64,6 @@ class S3PlaceIT extends BackupPlaceContract {
             assertThat(place.read(1)).isPresent();
             assertThatIOException()
                     .isThrownBy(() -> place.create(2, CONTENT))
-                    .withMessageStartingWith("Cannot write to s3://backups/read-only: ")
                     .withMessageContaining("denied access (403 AccessDenied)");
         }
     }
