@@ -186,6 +186,7 @@ public final class Backup implements ContinuousCopy {
             file = ExportFile.Writer.begin(content);
             // The id distinguishes this file from that of another writer with the same content.
             var header = ExportHeader.newBuilder()
+                    .setIsBackup(true)
                     .setId(UUID.randomUUID().toString())
                     .setTimeMillis(now());
             file.write(ExportBlock.newBuilder().setHeader(header).build());

@@ -3,6 +3,7 @@ package dev.parvi.persistence.transfer;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportCheckpoint;
+import dev.parvi.protobuf.ExportHeader;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -22,11 +23,7 @@ import java.util.zip.CRC32C;
 
 /** Reads and writes the blocks that {@code export.proto} describes. */
 final class ExportFile {
-    private static final byte[] MAGIC = "PARVIEX2".getBytes(StandardCharsets.US_ASCII);
-
-    /** Starts the files of earlier releases, which would take changes for deletions. */
-    private static final byte[] FIRST_MAGIC = "PARVIEX1".getBytes(StandardCharsets.US_ASCII);
-
+    private static final byte[] MAGIC = "PARVIEX1".getBytes(StandardCharsets.US_ASCII);
     private static final int FRAME_BYTES = 2 * Integer.BYTES;
     /** Larger than any event that a store accepts. */
     private static final int BLOCK_BYTES_MAX = 256 << 20;
@@ -34,6 +31,11 @@ final class ExportFile {
     private static final int BUFFER_BYTES = 1 << 16;
 
     private ExportFile() {}
+
+    /** Returns false for an export of an earlier release, which has only histories. */
+    static boolean hasCut(ExportHeader header) {
+        return !header.getId().isEmpty();
+    }
 
     private static int checksum(byte[] bytes) {
         var crc = new CRC32C();
@@ -99,7 +101,6 @@ final class ExportFile {
         private final String name;
         private final DataInputStream in;
         private long position;
-        private boolean isFirstFormat;
 
         private Reader(String name, InputStream in) {
             this.name = name;
@@ -109,9 +110,7 @@ final class ExportFile {
         /** Throws {@link TransferFailure} if the file does not start like an export. */
         static Reader begin(String name, InputStream in) throws IOException {
             var reader = new Reader(name, in);
-            var magic = reader.in.readNBytes(MAGIC.length);
-            reader.isFirstFormat = Arrays.equals(magic, FIRST_MAGIC);
-            if (!reader.isFirstFormat && !Arrays.equals(magic, MAGIC))
+            if (!Arrays.equals(reader.in.readNBytes(MAGIC.length), MAGIC))
                 throw new TransferFailure(name + " is not an export of a store");
             reader.position = MAGIC.length;
             return reader;
@@ -138,10 +137,6 @@ final class ExportFile {
             }
         }
 
-        boolean isFirstFormat() {
-            return isFirstFormat;
-        }
-
         /** Returns the number of bytes of the blocks read so far. */
         long position() {
             return position;
@@ -166,13 +161,14 @@ final class ExportFile {
         /** Throws {@link TransferFailure} if the file is complete, or is not an export that can be resumed. */
         static Interruption in(Path file) throws IOException {
             try (var reader = Reader.begin(file.toString(), Files.newInputStream(file))) {
-                if (reader.isFirstFormat)
-                    throw new TransferFailure(file + " was begun by an earlier release: remove it, and export again");
                 var prefix = "";
                 var position = 0L;
                 var last = ExportCheckpoint.getDefaultInstance();
                 for (var block = reader.next(); block.isPresent(); block = reader.next()) {
                     if (block.get().hasFooter()) throw new TransferFailure(file + " is already complete");
+                    if (block.get().hasHeader() && !hasCut(block.get().getHeader()))
+                        throw new TransferFailure(
+                                file + " was begun by an earlier release: remove it, and export again");
                     if (block.get().hasHeader())
                         prefix = block.get().getHeader().getPrefix();
                     if (!block.get().hasCheckpoint()) continue;

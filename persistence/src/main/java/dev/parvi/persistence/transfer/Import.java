@@ -58,11 +58,11 @@ public final class Import {
                     .orElseThrow(() -> interrupted(name))
                     .getHeader();
             var wanted = prefix.length() > header.getPrefix().length() ? prefix : header.getPrefix();
-            var role = begin(header, wanted, in.isFirstFormat());
+            var role = begin(name, header, wanted);
             // Before and after, because this process may be killed, and nodes may build indexes during the import.
             StoredIndexes.invalidate(target);
             try (var writer = new StoreWriter(target, prefix.isEmpty() ? wanted : prefix, !role.isPrimary())) {
-                if (in.isFirstFormat()) writer.expectFirstFormat();
+                if (!ExportFile.hasCut(header)) writer.expectFirstFormat();
                 StoredCatalog.add(target, header);
                 var cut = storeAll(name, in, size, writer);
                 writer.flush(true);
@@ -70,7 +70,8 @@ public final class Import {
                 if (!role.isPrimary() && isEmpty && !wanted.isEmpty())
                     RoleChanges.store(
                             target, role, role.role().toBuilder().clearKind().clearSource());
-                else if (!role.isPrimary() || !in.isFirstFormat() && writer.hasAppended()) finish(role, cut, wanted);
+                else if (!role.isPrimary() || ExportFile.hasCut(header) && writer.hasAppended())
+                    finish(role, cut, wanted);
                 return writer.totals();
             } finally {
                 StoredIndexes.invalidate(target);
@@ -79,7 +80,9 @@ public final class Import {
     }
 
     /** Returns the role during the import. Unless it only adds to existing entities, nodes cannot start before its end. */
-    private StoredRole begin(ExportHeader header, String wanted, boolean isFirstFormat) {
+    private StoredRole begin(String name, ExportHeader header, String wanted) {
+        if (header.getIsBackup())
+            throw new TransferFailure(name + " is one file of a backup: give its folder to parvi restore");
         var source = "the export of " + Instant.ofEpochMilli(header.getTimeMillis()) + " (" + header.getId() + ")"
                 + (wanted.isEmpty() ? "" : ", entities " + wanted);
         var known = RoleChanges.read(target);
@@ -88,7 +91,7 @@ public final class Import {
         if (!known.isPrimary())
             throw new TransferFailure("Nothing can be imported into this store, because " + RoleChanges.describe(known)
                     + ": use an empty one, or see parvi promote --help");
-        if (isFirstFormat || CopiedLogs.hasAny(target, wanted)) return known;
+        if (!ExportFile.hasCut(header) || CopiedLogs.hasAny(target, wanted)) return known;
         return RoleChanges.store(
                 target,
                 known,
