@@ -20,7 +20,6 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,7 +78,6 @@ class FreezeAndCutScenario {
         assertThat(evidence.refused()).as("the store stopped the stale owner").isPositive();
     }
 
-    @Tag("long")
     @Test
     void on_three_cassandra_servers_nothing_is_lost() throws IOException {
         var contact = ring().contactPoint();
@@ -102,7 +100,6 @@ class FreezeAndCutScenario {
     }
 
     /** The second control shows why fencing is needed: it uses Pekko's journal on the same Cassandra cluster. */
-    @Tag("long")
     @Test
     void with_the_stock_journal_on_three_cassandra_servers_acknowledged_commands_are_lost() throws IOException {
         var evidence = untilShown(

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The store is PostgreSQL, because a node that is paused with the lock of an SQLite file is killed.
  */
-@Tag("long")
 @ClusterTest(
         nodes = 3,
         store = TestStore.POSTGRES,
