@@ -35,6 +35,7 @@ import picocli.CommandLine.Option;
             AgentBench.class,
             SecurityBench.class,
             GrowthBench.class,
+            BackupBench.class,
             PeersBench.class
         },
         description = "Measures a local node with wrk, compared to an echo route.")

@@ -179,7 +179,7 @@ final class CassandraBench implements Callable<Integer> {
         var writers = new LinkedHashMap<String, MeasuredWriter>();
         writers.put("plain insert", DriverWriter.plainInsert(ring));
         writers.put("conditional batch", DriverWriter.conditionalBatch(ring));
-        writers.put("Parvi's store", new StoreWriter(config(ring, "/store")));
+        writers.put("Parvi's store", new EventStoreWriter(config(ring, "/store")));
         writers.put("Parvi's journal", new JournalWriter("parvi.journal", config(ring, "/journal")));
         writers.put("stock journal", new JournalWriter(STOCK + ".journal", config(ring, "")));
         return writers;

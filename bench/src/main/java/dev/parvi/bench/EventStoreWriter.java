@@ -10,13 +10,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** Uses Parvi's store directly: an append of one event with an idempotency key. */
-final class StoreWriter implements MeasuredWriter {
+final class EventStoreWriter implements MeasuredWriter {
     private static final ByteString RECORD = ByteString.copyFrom(new byte[150]);
 
     private final EventStore store;
     private final String writer = UUID.randomUUID().toString();
 
-    StoreWriter(Config config) {
+    EventStoreWriter(Config config) {
         this.store = EventStore.open(config);
     }
 
