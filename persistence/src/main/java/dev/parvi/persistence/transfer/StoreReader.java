@@ -130,7 +130,7 @@ final class StoreReader implements AutoCloseable {
             if (!isQuick && round < ROUNDS_MAX) continue;
             // A release may have started during the round, and stored events of its schemas.
             catalog = StoreRetries.catalog(store);
-            if (!catalog.equals(before)) cut.setCatalog(catalog);
+            if (before == null || !catalog.equals(before)) cut.setCatalog(catalog);
             return cut.setHasProgress(current.getConsumers().getHasPositions())
                     .setGeneration(StoreRetries.get(() -> StoredRole.read(store))
                             .role()
