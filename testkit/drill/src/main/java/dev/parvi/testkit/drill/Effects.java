@@ -201,7 +201,7 @@ final class Effects implements Checker {
                 StoredEvents.parsed(command.method().reply(), stored.outcome().getReply());
         return reply == null
                 ? new NotServing("the stored reply is not readable")
-                : new CommandOutcome.Completed(stored.revision(), reply, true);
+                : new CommandOutcome.Completed(stored.outcome().getRevision(), reply, true);
     }
 
     private void findOthers() {

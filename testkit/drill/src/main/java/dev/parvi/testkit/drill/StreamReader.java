@@ -1,6 +1,7 @@
 package dev.parvi.testkit.drill;
 
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.testkit.history.Sightings;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -53,9 +54,9 @@ final class StreamReader implements Runnable {
         return isForbidden;
     }
 
-    /** Returns the revision of the last event received. */
+    /** Returns the place in the journal of the last event received. */
     long last() {
-        return last;
+        return Generations.stored(last);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.parvi.testkit.history;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.entity.util.Generations;
 
 /**
  * One command or query of one client. It begins when it is first sent and ends once, with an answer or when the client gives up. Only a
@@ -70,7 +71,8 @@ public final class Operation {
 
     private synchronized void end(End how, long at, long hash, boolean replayed) {
         if (end != End.OPEN) throw new IllegalStateException(this + " has ended already");
-        revision = at;
+        // The checkers compare places in the journal. They apply to restores that lose nothing.
+        revision = Generations.stored(at);
         replyHash = hash;
         isReplayed = replayed;
         endedNanos = history.nowNanos();

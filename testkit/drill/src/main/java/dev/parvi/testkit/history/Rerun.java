@@ -151,6 +151,7 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
                 last.getPrincipal(),
                 last.getTrace());
         var origin = outcome.hasOrigin() ? new Origin(outcome.getOrigin()) : Origin.UNKNOWN;
+        decided.useGeneration(last.getGeneration());
         return decided.decide(again.withOrigin(origin), Instant.ofEpochMilli(last.getTimeMillis()))
                 .fold(answer -> List.of(), Decision.Append::events);
     }

@@ -1,5 +1,6 @@
 package dev.parvi.testkit.history;
 
+import dev.parvi.entity.util.Generations;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,13 +22,13 @@ public final class Sightings {
         if (firstRevision < 1) throw new IllegalArgumentException("a stream begins at revision 1 at the earliest");
         this.reader = reader;
         this.entity = entity;
-        this.firstRevision = firstRevision;
+        this.firstRevision = Generations.stored(firstRevision);
     }
 
     /** Records the next event. */
     public synchronized void saw(long revision) {
         if (size == revisions.length) revisions = Arrays.copyOf(revisions, 2 * size);
-        revisions[size++] = revision;
+        revisions[size++] = Generations.stored(revision);
     }
 
     /** Records the next event with the idempotency key of its command. */

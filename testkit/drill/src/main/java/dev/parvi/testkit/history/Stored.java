@@ -1,6 +1,7 @@
 package dev.parvi.testkit.history;
 
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.EventRecord;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -72,7 +73,7 @@ public record Stored(long head, long tombstone, List<Command> commands, List<Str
                     revision,
                     outcome.getIdempotencyKey(),
                     outcome.getMethod(),
-                    outcome.getRevision(),
+                    Generations.stored(outcome.getRevision()),
                     ReplyHash.of(outcome.getReply())));
         }
 
