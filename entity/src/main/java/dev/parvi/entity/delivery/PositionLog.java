@@ -52,8 +52,13 @@ public final class PositionLog {
     }
 
     /** Reads the last position for a caller that will write. Returns an empty result if none was ever stored. */
-    public CompletableFuture<Optional<ConsumerPosition>> recover() {
+    CompletableFuture<Optional<ConsumerPosition>> recover() {
         return store.recover(name).thenCompose(this::read);
+    }
+
+    /** Prepares for writes without reading the position. */
+    public CompletableFuture<Void> recoverHead() {
+        return store.recover(name).thenAccept(stored -> head = stored);
     }
 
     /** Reads the last position. Returns an empty result if none was ever stored. */

@@ -44,6 +44,11 @@ public final class Backup implements ContinuousCopy {
     private static final long FILES_MAX = 20_000;
 
     private static final long BASE_BYTES_A_FILE = 100_000;
+
+    /** As many are kept anyway. They also remain after a long outage, and if the clock jumps ahead. */
+    private static final int BASES_MIN = 3;
+
+    private static final Duration CLOCK_ERROR_MAX = Duration.ofMinutes(10);
     private static final int EXPIRED_MAX = 50;
 
     private final EventStore store;
@@ -135,6 +140,10 @@ public final class Backup implements ContinuousCopy {
     }
 
     private Instant cut() {
+        if (state.getTimeMillis() - clock.millis() > CLOCK_ERROR_MAX.toMillis())
+            throw new Conflict(
+                    "The backup in " + files.place() + " has a file from " + Instant.ofEpochMilli(state.getTimeMillis())
+                            + ": correct the clock of this machine, or choose an empty location");
         var cut = reader.cut();
         if (cut.getGeneration() != state.getGeneration())
             throw new TransferFailure("The store was restored while its backup was running");
@@ -144,7 +153,7 @@ public final class Backup implements ContinuousCopy {
         if (file != null || endsBase || isDue || cut.hasCatalog()) {
             open().write(ExportBlock.newBuilder().setCut(cut).build());
             if (endsBase) base().setLast(state.getNumber() + 1).setTimeMillis(now());
-            while (state.getBasesCount() > 1 && hasExpiredBefore(state.getBases(1))) state.removeBases(0);
+            while (state.getBasesCount() > BASES_MIN && hasExpiredBefore(state.getBases(1))) state.removeBases(0);
             finish(cut);
         }
         deleteExpired();

@@ -8,17 +8,31 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.UUID;
 
 /** A backup in a folder, which may be on a network file system. A hard link publishes each file, because a rename would replace another one. */
-record BackupFolder(Path folder) implements BackupPlace {
+final class BackupFolder implements BackupPlace {
+    private static final String UNFINISHED = ".unfinished-";
+    private static final Duration WRITE_MAX = Duration.ofHours(1);
+
+    private final Path folder;
+    private volatile boolean hasFiles;
+    private volatile boolean isSwept;
+
+    BackupFolder(Path folder) {
+        this.folder = folder;
+    }
+
     @Override
     public boolean create(long number, byte[] content) throws IOException {
-        var unfinished = folder.resolve(".unfinished-" + UUID.randomUUID());
-        // A missing folder later on is an unmounted volume.
+        // The folder is on a volume that is no longer mounted. A new backup would be on the local disk.
+        if (number == 1 && hasFiles && range().isEmpty()) throw new IOException("its files have disappeared");
         if (number == 1) Files.createDirectories(folder);
+        if (!isSwept) sweep();
+        var unfinished = folder.resolve(UNFINISHED + UUID.randomUUID());
         try {
             try (var file = FileChannel.open(unfinished, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
                 for (var bytes = ByteBuffer.wrap(content); bytes.hasRemaining(); ) file.write(bytes);
@@ -30,8 +44,18 @@ record BackupFolder(Path folder) implements BackupPlace {
         } finally {
             Files.deleteIfExists(unfinished);
         }
+        hasFiles = true;
         syncNames();
         return true;
+    }
+
+    /** Removes what killed writers have left. */
+    private void sweep() throws IOException {
+        var old = System.currentTimeMillis() - WRITE_MAX.toMillis();
+        try (var files = Files.newDirectoryStream(folder, UNFINISHED + "*")) {
+            for (var file : files) if (file.toFile().lastModified() < old) Files.deleteIfExists(file);
+        }
+        isSwept = true;
     }
 
     /** Windows cannot open a folder, and needs no such sync. */

@@ -31,6 +31,10 @@ public final class Export {
         this.store = store;
         this.prefix = prefix;
         this.progress = progress;
+        var role = RoleChanges.read(store);
+        // A copy stores entities in parallel, so its feed has no cuts.
+        if (!role.isPrimary())
+            throw new TransferFailure("Only a primary can be exported, but " + RoleChanges.describe(role));
     }
 
     /** Writes a new file. Throws {@link TransferFailure} if the file exists or cannot be written. */

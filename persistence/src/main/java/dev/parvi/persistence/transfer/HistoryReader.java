@@ -104,7 +104,7 @@ final class HistoryReader {
         return block;
     }
 
-    private static ExportedSnapshot stored(Snapshot snapshot) {
+    static ExportedSnapshot stored(Snapshot snapshot) {
         return ExportedSnapshot.newBuilder()
                 .setRevision(snapshot.revision())
                 .setWriter(snapshot.writer())

@@ -17,13 +17,11 @@ import dev.parvi.protobuf.ExportedTimers;
 import dev.parvi.protobuf.RevisionRange;
 import dev.parvi.protobuf.TimersChanged;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +34,12 @@ final class ProgressReader {
     private static final int PAGE = 500;
     private static final int BLOCK_RANGES = 2_000;
 
-    /** A worker that is far behind gets this share of the time at most. Its position in the copy is then older than the cut. */
-    private static final int TIME_SHARE = 10;
+    private static final int BLOCK_BYTES = 4 << 20;
 
-    private static final long CHEAP_NANOS = Duration.ofMillis(200).toNanos();
+    /** The backlog of a worker that is far behind is read during several cuts, which have its previous position. */
+    private static final long SCAN_NANOS = Duration.ofMillis(500).toNanos();
+
+    private static final int SCAN_FACTOR_MAX = 8;
 
     /** Sent timers leave the copy only when all are read again. This happens after as many changes as there were timers, and at least these. */
     private static final int CHANGES_MIN = 10_000;
@@ -55,60 +55,31 @@ final class ProgressReader {
         this.out = out;
     }
 
-    /** Returns the positions that have changed, and writes the timers that belong to them. Call it before the feed is read to a cut. */
-    List<Read> readPositions(ConsumerCatalog consumers, String prefix) {
-        var changed = new ArrayList<Read>();
+    /** Reads the positions that have changed, and writes the timers that belong to them. Call it before the feed is read to a cut. */
+    void readPositions(ConsumerCatalog consumers, String prefix) {
         for (var consumer : consumers.getConsumersList()) {
             var type = consumer.getEntityType();
             if (type.isEmpty() || !EntityName.prefixOf(type).startsWith(prefix)) continue;
             for (var worker = 0; worker < DeliveryStore.WORKERS; worker++) {
                 var source = new Source(consumer, worker);
-                sources.computeIfAbsent(source.log.name(), first -> source)
-                        .read()
-                        .ifPresent(changed::add);
+                sources.computeIfAbsent(source.log.name(), first -> source).read();
             }
         }
-        return changed;
     }
 
-    /** Makes the next read return all positions. */
+    /** Makes the next cut contain all positions, however long that takes. */
     void repeat() {
-        sources.values().forEach(source -> source.isRepeated = true);
+        sources.values().forEach(source -> source.isRequired = true);
     }
 
-    /** Writes the position with the events after its cursor. Call it after the feed is read to the cut, so that it finds all of them. */
-    void writeBacklog(Read read) {
-        var source = read.source;
-        var begunNanos = System.nanoTime();
-        var position = read.position.toBuilder().clearCursor();
-        var cursor = read.position.getCursor();
-        var backlog = new LinkedHashMap<String, Long>();
-        try {
-            if (StoreRetries.get(() -> new Positions(logs).isImported(source.type)))
-                position.setStopped(Positions.IMPORTED);
-            if (!cursor.isEmpty() && position.getStopped().isEmpty()) source.scan(cursor, backlog);
-        } catch (DeliveryStore.CursorLost lost) {
-            position.setStopped(Positions.lost(lost));
-        }
-        var block = source.progress().setPosition(position).setAtStart(cursor.isEmpty());
-        for (var unhandled : backlog.entrySet()) {
-            if (block.getBacklogCount() == BLOCK_RANGES) {
-                out.accept(ExportBlock.newBuilder().setProgress(block).build());
-                block = source.progress();
-            }
-            block.addBacklog(
-                    RevisionRange.newBuilder().setEntity(unhandled.getKey()).setFirst(unhandled.getValue()));
-        }
-        out.accept(ExportBlock.newBuilder().setProgress(block).build());
-        var spent = System.nanoTime() - begunNanos;
-        source.dueNanos = System.nanoTime() + (spent < CHEAP_NANOS ? 0 : spent * TIME_SHARE);
+    /** Writes the positions with the events after their cursors. Call it after the feed is read to the cut, so that it finds all of them. */
+    void writeBacklogs() {
+        for (var source : sources.values())
+            if (source.scan != null && source.scan.writeIfComplete()) source.scan = null;
     }
-
-    /** A position whose backlog is not written yet. */
-    record Read(Source source, ConsumerPosition position) {}
 
     /** One worker of the source. */
-    final class Source {
+    private final class Source {
         private final String consumer;
         private final String type;
         private final int worker;
@@ -117,9 +88,9 @@ final class ProgressReader {
         /** The revision of the position that was read last; 0 before the first. */
         private long known;
 
-        private boolean isRepeated;
+        private boolean isRequired = true;
         private long changesLeft;
-        private long dueNanos = System.nanoTime();
+        private @Nullable Scan scan;
 
         private Source(DeclaredConsumer consumer, int worker) {
             this.consumer = consumer.getName();
@@ -128,16 +99,15 @@ final class ProgressReader {
             this.log = new PositionLog(logs, consumer.getName(), worker);
         }
 
-        private Optional<Read> read() {
-            if (System.nanoTime() - dueNanos < 0 && !isRepeated) return Optional.empty();
+        private void read() {
+            if (scan != null && !isRequired) return;
             var position = StoreRetries.get(log::read);
-            if (position.isEmpty() || log.positionRevision() == known && !isRepeated) return Optional.empty();
-            isRepeated = false;
+            if (position.isEmpty() || log.positionRevision() == known && !isRequired) return;
             var changed = known == 0 ? null : changedTimers();
             if (changed == null || changed.size() > changesLeft) writeAllTimers();
             else writeTimersOf(List.copyOf(changed));
             known = log.positionRevision();
-            return Optional.of(new Read(this, position.get()));
+            scan = new Scan(position.get());
         }
 
         /** Returns the entities whose timers have changed since the known position, or null if the log does not have them all. */
@@ -182,26 +152,22 @@ final class ProgressReader {
         }
 
         private void write(ExportedTimers.Builder block, List<Timer> timers) {
-            for (var timer : timers)
+            var bytes = 0L;
+            for (var timer : timers) {
+                if (bytes > BLOCK_BYTES) {
+                    out.accept(ExportBlock.newBuilder().setTimers(block).build());
+                    block.clearReplacesAll().clearReplaced().clearTimers();
+                    bytes = 0;
+                }
+                bytes += timer.command().size();
                 block.addTimers(ExportedTimer.newBuilder()
                         .setEntity(timer.entity())
                         .setName(timer.name())
                         .setRevision(timer.revision())
                         .setTimeMillis(timer.timeMillis())
                         .setCommand(timer.command()));
+            }
             out.accept(ExportBlock.newBuilder().setTimers(block).build());
-        }
-
-        private void scan(String from, Map<String, Long> backlog) {
-            var cursor = from;
-            DeliveryStore.Page page;
-            do {
-                var at = cursor;
-                page = StoreRetries.get(() -> logs.feed(worker, type, at, PAGE));
-                page.events().forEach(event -> backlog.merge(event.log(), event.revision(), Math::min));
-                page.damaged().forEach(event -> backlog.merge(event.log(), event.revision(), Math::min));
-                cursor = page.next();
-            } while (!page.isLast());
         }
 
         private ExportedTimers.Builder timers() {
@@ -216,6 +182,61 @@ final class ProgressReader {
                     .setConsumer(consumer)
                     .setWorker(worker)
                     .setEntityType(type);
+        }
+
+        /** Finds the first unhandled revision of each entity after one position. */
+        private final class Scan {
+            private final ConsumerPosition.Builder position;
+            private final boolean isAtStart;
+            private final Map<String, Long> backlog = new LinkedHashMap<>();
+            private String cursor;
+            private int cuts;
+
+            Scan(ConsumerPosition stored) {
+                position = stored.toBuilder().clearCursor();
+                cursor = stored.getCursor();
+                isAtStart = cursor.isEmpty();
+                if (StoreRetries.get(() -> new Positions(logs).isImported(type)))
+                    position.setStopped(Positions.IMPORTED);
+            }
+
+            /** Continues for a time, and writes the position if it reaches the end of the feed. Returns whether it has. */
+            boolean writeIfComplete() {
+                var endNanos = System.nanoTime() + SCAN_NANOS * Math.min(++cuts, SCAN_FACTOR_MAX);
+                while (!isAtStart && position.getStopped().isEmpty() && readPage())
+                    if (!isRequired && System.nanoTime() - endNanos > 0) return false;
+                write();
+                isRequired = false;
+                return true;
+            }
+
+            /** Returns whether there are more events. */
+            private boolean readPage() {
+                try {
+                    var page = StoreRetries.get(() -> logs.feed(worker, type, cursor, PAGE));
+                    page.events().forEach(event -> backlog.merge(event.log(), event.revision(), Math::min));
+                    page.damaged().forEach(event -> backlog.merge(event.log(), event.revision(), Math::min));
+                    cursor = page.next();
+                    return !page.isLast();
+                } catch (DeliveryStore.CursorLost lost) {
+                    position.setStopped(Positions.lost(lost));
+                    return false;
+                }
+            }
+
+            private void write() {
+                var block = progress().setPosition(position).setAtStart(isAtStart);
+                for (var unhandled : backlog.entrySet()) {
+                    if (block.getBacklogCount() == BLOCK_RANGES) {
+                        out.accept(ExportBlock.newBuilder().setProgress(block).build());
+                        block = progress();
+                    }
+                    block.addBacklog(RevisionRange.newBuilder()
+                            .setEntity(unhandled.getKey())
+                            .setFirst(unhandled.getValue()));
+                }
+                out.accept(ExportBlock.newBuilder().setProgress(block).build());
+            }
         }
     }
 }

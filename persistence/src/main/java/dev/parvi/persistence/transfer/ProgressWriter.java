@@ -73,7 +73,7 @@ final class ProgressWriter {
 
     private static void change(PositionLog log, List<Change> changes) {
         if (!changes.isEmpty())
-            requireAlone(StoreRetries.get(() -> log.recover().thenCompose(any -> log.change(changes))));
+            requireAlone(StoreRetries.get(() -> log.recoverHead().thenCompose(any -> log.change(changes))));
     }
 
     /** Keeps the position until {@link #flush}. */
@@ -115,7 +115,8 @@ final class ProgressWriter {
             var cursor = worker.block.getAtStart() ? "" : RestoredFeed.cursorOf(name, before + 1, head, end);
             var position =
                     worker.block.getPosition().toBuilder().setCursor(cursor).build();
-            requireAlone(StoreRetries.get(() -> worker.log.recover().thenCompose(any -> worker.log.write(position))));
+            requireAlone(
+                    StoreRetries.get(() -> worker.log.recoverHead().thenCompose(any -> worker.log.write(position))));
             if (before > 0) StoreRetries.get(() -> logs.erase(name, before));
         }
         pending.clear();

@@ -6,6 +6,7 @@ import dev.parvi.persistence.StoredRole;
 import dev.parvi.persistence.schema.StoredIndexes;
 import dev.parvi.protobuf.ExportCut;
 import dev.parvi.protobuf.StoreRole;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -13,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes a store a primary. Call {@link #begin}, become the only writer of the store, and then call one of the other methods. All can be repeated. */
 public final class Promotion {
-    /** The source is sealed after a round that is shorter than this, so that little is left to copy. */
-    private static final long CAUGHT_UP_NANOS = DeliveryStore.FEED_DELAY_MAX.toNanos();
+    /** The round after the seal takes about as long as the one before it, and clients wait for it. */
+    private static final Duration ROUND_MAX = Duration.ofMinutes(1);
 
-    private static final int ROUNDS_MAX = 10;
+    private static final int ROUNDS_MAX = 4;
 
     private final EventStore store;
     private final Progress progress;
@@ -42,6 +43,8 @@ public final class Promotion {
                 throw new TransferFailure("The store has no complete state, because " + RoleChanges.describe(known)
                         + ": repeat parvi restore");
             if (!known.isStandby()) {
+                // Nodes that start as soon as the seal is gone must not continue the generation of its successor.
+                if (!Seal.successorOf(store).isEmpty()) force();
                 Seal.remove(store);
                 return;
             }
@@ -84,16 +87,23 @@ public final class Promotion {
         var mark =
                 " (" + own.getId().substring(RoleChanges.familyOf(own.getId()).length()) + ")";
         var successor = Seal.apply(source, url + mark);
-        if (!successor.endsWith(mark))
-            throw new TransferFailure("Another store has taken the place of the primary: " + successor);
+        if (!successor.endsWith(mark) && !successor.equals(Seal.UNNAMED))
+            throw new ContinuousCopy.Conflict("Another standby has taken the place of the primary: " + successor
+                    + ". If that one is lost too, use --force --from \"\"");
     }
 
     /** After a failure, the primary still serves, so the store is a standby again. */
     private void catchUp(Standby standby) {
         try {
-            for (var round = 0; round < ROUNDS_MAX; round++) {
+            for (var round = 1; ; round++) {
                 var begunNanos = System.nanoTime();
-                if (standby.advance().isPresent() && System.nanoTime() - begunNanos < CAUGHT_UP_NANOS) return;
+                standby.repeatPositions();
+                standby.advance();
+                var spent = Duration.ofNanos(System.nanoTime() - begunNanos);
+                if (spent.compareTo(round < ROUNDS_MAX ? DeliveryStore.FEED_DELAY_MAX : ROUND_MAX) < 0) return;
+                if (round == ROUNDS_MAX)
+                    throw new TransferFailure("The primary is not sealed, because the last step would take about "
+                            + spent.toSeconds() + " s: let parvi follow and the consumers catch up");
             }
         } catch (RuntimeException failure) {
             var known = RoleChanges.read(store);
@@ -115,6 +125,8 @@ public final class Promotion {
         var primary = RoleChanges.primary(known.role(), cut)
                 .setGeneration(RoleChanges.nextGeneration(known.role(), cut, clock))
                 .setLostSinceMillis(cut.getEarliestMillis());
+        // The store may be a copy that the database's own tools have made, and must not be taken for its original.
+        if (!known.isStandby() && !primary.getId().isEmpty()) primary.setId(RoleChanges.idAfter(primary.getId()));
         finish(known, primary);
         return known.isStandby() ? Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis())) : Optional.empty();
     }

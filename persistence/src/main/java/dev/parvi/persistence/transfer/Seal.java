@@ -7,6 +7,9 @@ import java.util.function.Predicate;
 
 /** Closes a store for all nodes, including frozen ones, through its {@link Roster}. */
 public final class Seal {
+    /** The successor of a store that an operator has sealed. */
+    public static final String UNNAMED = "another store";
+
     private Seal() {}
 
     /** Returns the store that has replaced this one, or an empty string if it is not sealed. */

@@ -46,10 +46,7 @@ public final class Standby implements ContinuousCopy {
      * @param clientUrl where clients reach the primary; may be empty
      */
     public static void begin(EventStore source, EventStore target, String sourceUrl, String clientUrl) {
-        var known = requireNotPromoted(target);
-        if (!known.isStandby() && (!known.isPrimary() || CopiedLogs.hasAny(target, "")))
-            throw new TransferFailure("A new standby must be empty, but "
-                    + (known.isPrimary() ? "this store is a primary with entities" : RoleChanges.describe(known)));
+        var known = requireStandbyOrEmpty(target);
         var primary = RoleChanges.ofSource(source);
         var next = known.role().toBuilder();
         if (known.isStandby()) requireStandbyOf(primary, known);
@@ -68,11 +65,14 @@ public final class Standby implements ContinuousCopy {
         RoleChanges.store(target, known, next.setSource(sourceUrl).setPrimaryUrl(clientUrl));
     }
 
-    /** Returns the role of the store. Throws {@link TransferFailure} if its promotion has begun. */
-    public static StoredRole requireNotPromoted(EventStore target) {
+    /** Returns the role of the store. Throws {@link TransferFailure} if it cannot follow, or its promotion has begun. */
+    public static StoredRole requireStandbyOrEmpty(EventStore target) {
         var known = RoleChanges.read(target);
         if (known.role().getKind() == StoreRole.Kind.PROMOTING)
             throw new TransferFailure("The standby is being promoted; if that was interrupted, repeat parvi promote");
+        if (!known.isStandby() && (!known.isPrimary() || CopiedLogs.hasAny(target, "")))
+            throw new TransferFailure("A new standby must be empty, but "
+                    + (known.isPrimary() ? "this store is a primary with entities" : RoleChanges.describe(known)));
         return known;
     }
 
@@ -102,6 +102,11 @@ public final class Standby implements ContinuousCopy {
         // Cassandra's feed moves only while it is read, and positions refer to it.
         if (feedAdvanced.isDone()) feedAdvanced = target.awaitFeed();
         return Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis()));
+    }
+
+    /** Makes the next cut contain all positions. */
+    void repeatPositions() {
+        reader.repeatPositions();
     }
 
     /** Copies the last cut of a sealed source, with the exact positions of its consumers. */

@@ -1,12 +1,15 @@
 package dev.parvi.persistence.transfer;
 
+import com.google.protobuf.ByteString;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.FeedPage;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredRole;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportCheckpoint;
 import dev.parvi.protobuf.ExportCut;
@@ -14,6 +17,7 @@ import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.ExportedChanges;
 import dev.parvi.protobuf.ExportedEvent;
 import dev.parvi.protobuf.ExportedEvents;
+import dev.parvi.protobuf.JournalRecord;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +33,13 @@ final class StoreReader implements AutoCloseable {
     private static final int PAGE = 500;
     private static final int FEED_PAGE = 5_000;
     private static final int ROUNDS_MAX = 3;
+
+    /** The start of a record with an event of Parvi. */
+    private static final ByteString OWN_EVENT = JournalRecord.newBuilder()
+            .setEvent(EventRecord.getDefaultInstance())
+            .build()
+            .toByteString()
+            .substring(0, 1);
 
     private final EventStore store;
     private final String prefix;
@@ -121,17 +132,17 @@ final class StoreReader implements AutoCloseable {
             var begunNanos = System.nanoTime();
             var cut = ExportCut.newBuilder().setEarliestMillis(clock.millis());
             var current = StoreRetries.catalog(store);
-            var positions = progress.readPositions(current.getConsumers(), prefix);
+            progress.readPositions(current.getConsumers(), prefix);
             StoreRetries.get(store::awaitFeed);
             readFeed();
             cut.setLatestMillis(clock.millis());
             var isQuick = System.nanoTime() - begunNanos < DeliveryStore.FEED_DELAY_MAX.toNanos();
-            positions.forEach(progress::writeBacklog);
+            progress.writeBacklogs();
             if (!isQuick && round < ROUNDS_MAX) continue;
             // A release may have started during the round, and stored events of its schemas.
             catalog = StoreRetries.catalog(store);
             if (before == null || !catalog.equals(before)) cut.setCatalog(catalog);
-            return cut.setHasProgress(current.getConsumers().getHasPositions())
+            return cut.setHasProgress(current.getConsumers().getReleasesCount() > 0)
                     .setGeneration(StoreRetries.get(() -> StoredRole.read(store))
                             .role()
                             .getGeneration())
@@ -173,7 +184,7 @@ final class StoreReader implements AutoCloseable {
         if (!isThere) throw new LostCursor(at.getFeedCursor(), "the store was restored to an earlier state");
     }
 
-    private static ExportedChanges runsOf(List<StoredEvent> events) {
+    private ExportedChanges runsOf(List<StoredEvent> events) {
         var runs = new ArrayList<List<StoredEvent>>();
         var open = new HashMap<String, List<StoredEvent>>();
         for (var event : events) {
@@ -188,10 +199,20 @@ final class StoreReader implements AutoCloseable {
         var changes = ExportedChanges.newBuilder();
         for (var run : runs) {
             var first = run.get(0);
-            changes.addRuns(HistoryReader.addEvents(
-                    ExportedEvents.newBuilder().setEntity(first.entity()).setFirst(first.revision()), run));
+            var block = ExportedEvents.newBuilder().setEntity(first.entity()).setFirst(first.revision());
+            if (!first.record().startsWith(OWN_EVENT)) addSnapshot(block, first.revision() + run.size() - 1);
+            changes.addRuns(HistoryReader.addEvents(block, run));
         }
         return changes.build();
+    }
+
+    /** Other persistent actors delete the events before a snapshot, possibly before the feed has shown them. */
+    private void addSnapshot(ExportedEvents.Builder run, long last) {
+        var range =
+                new SnapshotRange(run.getFirst() - 1, last, SnapshotRange.ALL.timeMin(), SnapshotRange.ALL.timeMax());
+        StoreRetries.get(() -> store.load(run.getEntity(), range))
+                .map(HistoryReader::stored)
+                .ifPresent(run::setSnapshot);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
+import dev.parvi.persistence.schema.StoredCatalog;
 import dev.parvi.persistence.transfer.Backup;
 import dev.parvi.persistence.transfer.BackupPlace;
 import dev.parvi.persistence.transfer.Export;
@@ -144,6 +145,17 @@ class CopiedProcessesTest {
         assertThat(BusyBank.moneyAfterFinish(copy)).isEqualTo(BusyBank.MONEY);
         assertThat(copy.received).containsExactlyInAnyOrder("s4000/1", "s4001/1");
         assertThat(StoredRole.read(copy.events).join().role().getGeneration()).isZero();
+    }
+
+    @Test
+    void a_consumer_that_an_earlier_release_has_started_continues_too() throws IOException {
+        var bank = new BusyBank(1);
+        var catalog = StoredCatalog.export(bank.node.events).join().toBuilder();
+        catalog.getConsumersBuilder().clearHasPositions();
+        StoredCatalog.replace(bank.node.events, catalog.build());
+
+        assertThat(exported(bank).start().pass(1).stored(VirtualNode.CONSUMER))
+                .allMatch(position -> position.getStopped().isEmpty());
     }
 
     private static VirtualNode exported(BusyBank bank) throws IOException {

@@ -9,6 +9,8 @@ import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.protobuf.ForeignRecord;
+import dev.parvi.protobuf.JournalRecord;
 import dev.parvi.protobuf.Tombstone;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -166,6 +169,51 @@ final class BackupTest {
         assertThatThrownBy(() -> backup(source)).hasMessageContaining("has replaced this one");
     }
 
+    @Test
+    void a_copy_by_the_tools_of_the_database_does_not_take_a_live_backup_over() {
+        try (var backup = backup(source)) {
+            cut(backup);
+        }
+        RoleChanges.store(target, RoleChanges.read(target), RoleChanges.read(source).role().toBuilder());
+        new Promotion(target, Progress.silent(), () -> now).force();
+
+        assertThatThrownBy(() -> backup(target)).hasMessageContaining("less than a minute ago");
+    }
+
+    @Test
+    void no_new_backup_begins_in_a_folder_whose_volume_is_gone() throws IOException {
+        var place = place();
+        try (var backup = new Backup(source, place, KEEP, Progress.silent(), () -> now)) {
+            cut(backup);
+        }
+        Files.delete(folder.resolve(BackupPlace.nameOf(1)));
+
+        try (var backup = new Backup(source, place, KEEP, Progress.silent(), () -> now)) {
+            assertThatThrownBy(() -> cut(backup)).hasMessageContaining("have disappeared");
+        }
+    }
+
+    @Test
+    void another_persistent_actor_keeps_the_snapshot_that_replaces_its_deleted_events() {
+        var foreign = new EventStore.Record(
+                JournalRecord.newBuilder()
+                        .setForeign(ForeignRecord.getDefaultInstance())
+                        .build()
+                        .toByteString(),
+                "");
+        try (var backup = backup(source)) {
+            cut(backup);
+            source.append(new Append("actor", 0, "w", Collections.nCopies(4, foreign)))
+                    .join();
+            Stores.save(source, "actor", 3, "w");
+            source.deleteTo("actor", 3).join();
+            cut(backup);
+        }
+        restore(target, null);
+
+        assertThat(Stores.differences(source, target)).isEmpty();
+    }
+
     /** The cursor of the backup is valid in the second store, but after other events. */
     @Test
     void a_store_that_was_put_back_to_an_earlier_state_is_copied_again() {
@@ -236,6 +284,7 @@ final class BackupTest {
         assertThatThrownBy(() -> Standby.begin(Stores.memory(), target, "memory:", ""))
                 .hasMessageContaining("another store");
         assertThatThrownBy(() -> backup(target)).hasMessageContaining("it is a standby");
+        assertThatThrownBy(() -> new Export(target, "", Progress.silent())).hasMessageContaining("it is a standby");
         var export = folder.resolve("export");
         new Export(source, "", Progress.silent()).toFile(export);
         assertThatThrownBy(() -> new Import(target, "", Progress.silent()).from(export))

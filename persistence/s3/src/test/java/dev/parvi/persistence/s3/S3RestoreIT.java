@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.typesafe.config.ConfigFactory;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.persistence.StoreSettings;
 import dev.parvi.persistence.transfer.Backup;
 import dev.parvi.persistence.transfer.BackupPlace;
 import dev.parvi.persistence.transfer.Progress;
@@ -67,7 +67,8 @@ class S3RestoreIT {
     }
 
     private static EventStore memory() {
-        return EventStore.open(StoreSettings.config("store = \"memory:\""));
+        return EventStore.open(ConfigFactory.parseString("parvi.persistence.store = \"memory:\"")
+                .withFallback(ConfigFactory.load()));
     }
 
     private Backup backup(EventStore store, BackupPlace place) {

@@ -52,8 +52,8 @@ final class FollowCommand extends StoreTask {
     int run(EventStore store, ProgressLine progress) {
         if (!primaryUrl.matches("(https?://[!-~&&[^@]]+)?"))
             throw StartFailure.usage("--primary-url must be a URL without a user, such as https://shop.example.com.");
-        // Before it takes the roster, which the promotion needs.
-        Standby.requireNotPromoted(store);
+        // Before it takes the roster, which a promotion or the new nodes need.
+        Standby.requireStandbyOrEmpty(store);
         try (var source = StoreOptions.openOther(config(), from);
                 var alone = StoreOptions.orSentence(() -> SoleWriter.of(store))) {
             Standby.begin(source, store, StoreOptions.shareable(from), primaryUrl);

@@ -5,6 +5,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.StoredRole;
+import dev.parvi.persistence.transfer.ContinuousCopy;
 import dev.parvi.persistence.transfer.Promotion;
 import dev.parvi.persistence.transfer.Seal;
 import dev.parvi.persistence.transfer.TransferFailure;
@@ -102,7 +103,7 @@ final class PromoteCommand extends StoreTask {
         promotion.begin(null);
         var isSealed = source.isEmpty() ? CompletableFuture.completedFuture(true) : trySeal(source, promotion);
         try (var alone = StoreOptions.orSentence(() -> SoleWriter.of(store))) {
-            if (!isSealed.join())
+            if (!Failures.await(isSealed))
                 err().println(
                                 "The old primary could not be sealed. Before its nodes run again: parvi store seal --store "
                                         + Passwords.maskedValue(source));
@@ -123,7 +124,10 @@ final class PromoteCommand extends StoreTask {
                             }
                         },
                         work -> Daemons.of("parvi-seal", work).start())
-                .exceptionally(unreachable -> false)
+                .exceptionally(failure -> {
+                    if (Failures.cause(failure) instanceof ContinuousCopy.Conflict conflict) throw conflict;
+                    return false;
+                })
                 .completeOnTimeout(false, SEAL_SECONDS_MAX, TimeUnit.SECONDS);
     }
 

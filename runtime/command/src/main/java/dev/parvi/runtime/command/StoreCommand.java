@@ -96,7 +96,7 @@ final class StoreCommand {
 
         @Override
         int run(EventStore store, ProgressLine progress) {
-            Seal.apply(store, "another store");
+            Seal.apply(store, Seal.UNNAMED);
             out().println("The store is sealed. No node can acknowledge a command in it.");
             return StartFailure.Exit.OK.code();
         }
