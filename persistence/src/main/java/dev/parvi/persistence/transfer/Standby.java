@@ -78,9 +78,10 @@ public final class Standby implements ContinuousCopy {
 
     static void requireStandbyOf(StoreRole primary, StoredRole standby) {
         if (!standby.isStandby()) throw new Conflict("The store is not a standby: " + RoleChanges.describe(standby));
-        if (!standby.role().getSourceId().equals(primary.getId()))
-            throw diverged("it follows another store, " + standby.role().getSource());
-        if (standby.role().getGeneration() != primary.getGeneration()) throw diverged("its primary was restored");
+        if (!standby.role().getSourceId().equals(primary.getId())
+                || standby.role().getGeneration() != primary.getGeneration())
+            throw diverged("its primary was restored, or is another store ("
+                    + standby.role().getSource() + ")");
     }
 
     @Override
