@@ -175,9 +175,11 @@ final class Transfers {
 
         private List<Struct> events(String entity) throws InterruptedException {
             var events = new ArrayList<Struct>();
+            var after = "0";
             while (true) {
-                var page = field(json(entity + "/events?after=" + events.size()), "events")
-                        .getListValue();
+                var answer = json(entity + "/events?after=" + after);
+                var page = field(answer, "events").getListValue();
+                after = text(answer, "next");
                 if (page.getValuesCount() == 0) return events;
                 for (var each : page.getValuesList())
                     events.add(field(each.getStructValue(), "event").getStructValue());
