@@ -224,6 +224,30 @@ public abstract class FeedConformance extends ListConformance {
     }
 
     @Test
+    void an_awaited_feed_has_all_stored_events_before_its_last_page() {
+        var reader = FeedReader.from(store, get(store.feedEnd()), 4);
+        appendInTurn(3, 2);
+
+        get(store.awaitFeed());
+
+        reader.readToEnd(FEED_TIMEOUT);
+        assertDelivered(reader, List.of("e/0", "e/1", "e/2"));
+    }
+
+    @Test
+    void the_end_of_an_awaited_feed_is_after_all_stored_events() {
+        appendInTurn(3, 2);
+
+        get(store.awaitFeed());
+
+        var reader = FeedReader.from(store, get(store.feedEnd()), 4);
+        client.append("later", 0, "w", "1");
+        get(store.awaitFeed());
+        reader.readToEnd(FEED_TIMEOUT);
+        assertDelivered(reader, List.of("later"));
+    }
+
+    @Test
     void pages_with_large_events_are_shorter() {
         var sizes =
                 IntStream.range(0, 11).map(n -> n % 3 == 2 ? 300_000 : 1 << 20).toArray();

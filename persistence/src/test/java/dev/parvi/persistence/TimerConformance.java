@@ -145,6 +145,45 @@ abstract class TimerConformance extends EntityWalkConformance {
         assertThat(found).extracting(Timer::timeMillis).isSorted();
     }
 
+    @Test
+    void pages_have_each_timer_of_the_owner_once_even_if_times_are_equal() {
+        assertThat(paged(OWNER, 3)).isEmpty();
+        var all = IntStream.range(0, 24)
+                .mapToObj(n -> timer("a/ä" + n % 6, "t" + n / 6, 1, n < 20 ? 1_000 : (n - 22) * 86_400_000L))
+                .toList();
+        change(all.stream().map(Change::set).toArray(Change[]::new));
+
+        for (var max : List.of(1, 5, 24, 100)) assertThat(paged(OWNER, max)).containsExactlyInAnyOrderElementsOf(all);
+        assertThat(paged(".consumer/ends/4-7", 3)).isEmpty();
+    }
+
+    @Test
+    void pages_have_only_the_current_state_of_changed_timers() {
+        var postponed = timer("a", "end", 1, 1_000);
+        var sent = timer("b", "end", 1, 1_000);
+        var replacement = timer("d", "end", 2, 3_000);
+        var kept = timer("f", "end", 1, 1_000);
+        for (var entity : List.of("a", "b", "c", "d", "e", "f")) change(Change.set(timer(entity, "end", 1, 1_000)));
+
+        get(store.timers().postpone(OWNER, List.of(new Postponement(postponed, SOON + 5_000))));
+        get(store.timers().remove(OWNER, List.of(sent)));
+        change(Change.cancel("c", "end", 2), Change.set(replacement), Change.cancel("e", Change.ALL, 2));
+
+        for (var max : List.of(1, 2, 100))
+            assertThat(paged(OWNER, max)).containsExactlyInAnyOrder(postponed.at(SOON + 5_000), replacement, kept);
+    }
+
+    private List<Timer> paged(String owner, int max) {
+        var found = new ArrayList<Timer>();
+        List<Timer> page;
+        do {
+            page = get(store.timers().page(owner, found.isEmpty() ? null : found.get(found.size() - 1), max));
+            assertThat(page).hasSizeLessThanOrEqualTo(max).noneMatch(found::contains);
+            found.addAll(page);
+        } while (page.size() == max);
+        return found;
+    }
+
     private void change(Change... changes) {
         var result = get(store.timers().change(appendOf(OWNER, head, "worker", "changed"), List.of(changes)));
         assertThat(result).isEqualTo(new Appended(++head));
