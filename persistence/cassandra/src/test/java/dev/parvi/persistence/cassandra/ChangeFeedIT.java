@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -56,15 +57,46 @@ final class ChangeFeedIT {
         var faults = new Faults();
         try (var halted = faults.open(url);
                 var store = OneNode.openFast(url)) {
-            new StoreClient(halted).append("other", 0, "w", "one");
             faults.halt();
+            new StoreClient(halted).append("other", 0, "w", "one");
             faults.mayBeSent = new CompletableFuture<>();
             var late = halted.append(appendOf("late", 0, "w", "late"));
+            get(faults.held);
+            faults.holdsEpochReads = true;
             letEpochsPass(store, faults);
             assertThat(get(late)).as("not detected yet").isEqualTo(new Appended(1));
             faults.goOn();
             awaitDelivered(store, "late 1");
         }
+    }
+
+    /** Otherwise the end of the earlier epoch would be a cut with the effect, but without its cause. */
+    @Test
+    void an_effect_has_no_earlier_epoch_than_its_cause_on_another_node() {
+        var faults = new Faults();
+        try (var behind = faults.open(url);
+                var store = OneNode.openFast(url)) {
+            faults.halt();
+            new StoreClient(behind).append("other", 0, "w", "one");
+            faults.holdsEpochReads = true;
+            OneNode.moveEpoch(keyspace(), 1, 100);
+            new StoreClient(store).append("cause", 0, "w", "one");
+
+            var effect = behind.append(appendOf("effect", 0, "w", "one"));
+            get(effect.copy().completeOnTimeout(new Appended(1), 1, TimeUnit.SECONDS));
+            faults.goOn();
+
+            assertThat(get(effect)).isEqualTo(new Appended(1));
+            assertThat(firstEpochOf("effect")).isGreaterThanOrEqualTo(firstEpochOf("cause"));
+        }
+    }
+
+    private long firstEpochOf(String entity) {
+        return OneNode.execute("SELECT epoch, entity FROM " + keyspace() + ".feed_mark").all().stream()
+                .filter(row -> entity.equals(row.getString("entity")))
+                .mapToLong(row -> row.getLong("epoch"))
+                .min()
+                .orElseThrow();
     }
 
     @Test
@@ -198,13 +230,14 @@ final class ChangeFeedIT {
         final CompletableFuture<Void> held = new CompletableFuture<>();
         volatile CompletableFuture<Void> mayBeSent = CompletableFuture.completedFuture(null);
         volatile boolean isLastRequest;
+        volatile boolean holdsEpochReads;
         private volatile boolean isSilent;
         private final CompletableFuture<Void> goesOn = new CompletableFuture<>();
         private volatile boolean isHalted;
         private volatile long haltedNanos;
         private volatile long haltedMillis;
 
-        /** The clocks stand still, and no read of the epoch is answered. */
+        /** The clocks stand still, so the last read of the epoch stays recent. */
         void halt() {
             haltedNanos = nanos();
             haltedMillis = millis();
@@ -213,6 +246,7 @@ final class ChangeFeedIT {
 
         void goOn() {
             isHalted = false;
+            holdsEpochReads = false;
             goesOn.complete(null);
         }
 
@@ -240,7 +274,7 @@ final class ChangeFeedIT {
             return InterceptedSession.sending(real, request -> {
                 if (isSilent) return CompletableFuture.failedFuture(new IllegalStateException("cut off"));
                 if (request instanceof BatchStatement append) return late(append, real);
-                return isHalted && isReadOfEpoch(request)
+                return holdsEpochReads && isReadOfEpoch(request)
                         ? goesOn.thenCompose(on -> real.executeAsync(request))
                         : real.executeAsync(request);
             });
