@@ -93,8 +93,11 @@ class OneOutcomeScenario {
 
         try (var node = TestNode.start(folder.resolve("restored")).awaitReady()) {
             var restored = new Bank(node);
-            Bank.eventually().until(() -> isStopped(restored) || restored.balance("restore-payer") != 90);
-            assertThat(restored.balance("restore-payer")).isEqualTo(90);
+            assertThat(restored.transfer("continued", "restore-nothing", "restore-payee", 1))
+                    .as("the consumer runs without an operator")
+                    .isEqualTo(REFUSED);
+            assertUnchanged(restored, "restore");
+
             restored.reset(CONSUMER);
 
             assertUnchanged(restored, "restore");

@@ -64,7 +64,7 @@ class ReleasedDataIT {
         }
     }
 
-    /** The export has no scheduled commands, so the consumers that schedule them must receive their events again. */
+    /** The export of that release has no scheduled commands, so the consumers that schedule them must receive their events again. */
     @Test
     void consumers_wait_for_an_operator_after_an_import_without_positions() throws Exception {
         unpack(RELEASED.resolve("ea1f349/sqlite.tar.gz"));

@@ -29,7 +29,7 @@ final class Disk {
         return copy;
     }
 
-    /** Removes what an export or its import leaves out. */
+    /** Removes what an export without the progress of consumers leaves out, such as that of an earlier release. */
     void keepExported() {
         timers.clear();
         logs.keySet().removeIf(name -> name.startsWith(PositionLog.PREFIX) || name.equals(Roster.LOG));

@@ -113,7 +113,6 @@ final class Director {
     void repair() throws InterruptedException {
         for (var undo : List.copyOf(undos)) apply(undo);
         settle();
-        if (operator.isResetDue()) perform(DrillOperator.Task.RESET, 0);
     }
 
     private void perform(DrillOperator.Task task, long seed) throws InterruptedException {

@@ -122,8 +122,7 @@ final class Drill {
             return "a deletable entity type";
         if (kind == FaultKind.RESET && consumers().isEmpty()) return "a consumer";
         if (kind == FaultKind.RESTORE && !plan.idPrefix().isEmpty()) return "a store that the drill creates, not a URL";
-        if ((kind == FaultKind.RESET || kind == FaultKind.RESTORE) && !plan.hasOpenManagement())
-            return "a management port without sign-in";
+        if (kind == FaultKind.RESET && !plan.hasOpenManagement()) return "a management port without sign-in";
         return missing(kind.needs());
     }
 

@@ -41,7 +41,6 @@ final class DrillOperator {
 
     private int restores;
     private int releases;
-    private boolean isResetDue;
 
     /**
      * @param server the server of the store, if the drill has started one
@@ -63,11 +62,6 @@ final class DrillOperator {
         return config;
     }
 
-    /** Returns whether consumers wait for their reset after a restore. */
-    boolean isResetDue() {
-        return isResetDue;
-    }
-
     /** Throws an {@link IllegalStateException} with a sentence if the task fails. */
     void perform(Task task, long seed) throws InterruptedException {
         switch (task) {
@@ -86,7 +80,6 @@ final class DrillOperator {
             var name = consumer.getStructValue().getFieldsOrThrow("name").getStringValue();
             manage("/consumers/reset/" + name, "first", random);
         }
-        isResetDue = false;
     }
 
     /** Sends a request to the management ports of random nodes, until one succeeds. */
@@ -120,7 +113,6 @@ final class DrillOperator {
         store = next;
         config = ConfigFactory.parseMap(next).withFallback(config);
         cluster.set(next);
-        isResetDue = true;
     }
 
     private static Path file(Map<String, String> store) {

@@ -312,7 +312,7 @@ enum FaultKind {
         script.then(Task.RESTORE);
         script.pause(4, 6);
         restartAll(script);
-        performed(script, Task.RESET);
+        script.pause(3, 8);
     }
 
     private static void released(Script script) {

@@ -173,14 +173,14 @@ class ScheduleTest {
     }
 
     @Test
-    void a_restore_happens_while_no_node_runs_and_ends_with_a_reset() {
+    void a_restore_happens_while_no_node_runs_and_needs_no_reset() {
         var script = new Script(new Random(1), 2, Duration.ZERO);
         FaultKind.RESTORE.write(script);
         assertThat(script.toEpisode(FaultKind.RESTORE).steps())
                 .map(step -> step instanceof Episode.FaultStep failing
                         ? failing.fault().toString().split(" ")[0]
                         : ((Episode.TaskStep) step).task().name())
-                .containsExactly("terminate", "terminate", "RESTORE", "restart", "RESET");
+                .containsExactly("terminate", "terminate", "RESTORE", "restart");
     }
 
     private static Set<String> named(Fault fault) {
