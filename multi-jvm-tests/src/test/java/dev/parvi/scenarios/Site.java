@@ -1,0 +1,123 @@
+package dev.parvi.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.typesafe.config.ConfigFactory;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.testkit.cluster.StoreServer;
+import dev.parvi.testkit.cluster.TestCluster;
+import dev.parvi.testkit.cluster.TestStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/** A store with its server, its nodes and the {@code parvi} commands that run on it. Closing it ends them all. */
+@NullMarked
+final class Site implements AutoCloseable {
+    private static final String STORE = "parvi.persistence.store";
+
+    private final Path folder;
+    private final Map<String, String> settings = new HashMap<>();
+    private final Deque<Runnable> closings = new ArrayDeque<>();
+    private int commands;
+
+    /** Skips the test if the machine lacks the server. */
+    Site(TestStore kind, Path folder) throws IOException {
+        assumeTrue(kind.missing().isEmpty(), kind.missing());
+        this.folder = Files.createDirectories(folder);
+        if (kind == TestStore.SQLITE) settings.put(STORE, "sqlite:" + file());
+        else {
+            var server = StoreServer.start(kind, folder, progress -> {});
+            closings.push(server::close);
+            settings.putAll(server.settings());
+        }
+    }
+
+    /** Returns the file of an SQLite store. */
+    Path file() {
+        return folder.resolve("parvi.db");
+    }
+
+    String url() {
+        return settings.getOrDefault(STORE, "");
+    }
+
+    /** Lets the commands of this site open a store of another kind, for example with its password. */
+    void addSettingsOf(Site other) {
+        other.settings.forEach(settings::putIfAbsent);
+    }
+
+    EventStore open() {
+        return EventStore.open(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load()));
+    }
+
+    TestCluster startNodes(int nodes) {
+        return owned(TestCluster.start(folder, nodes, options()));
+    }
+
+    TestCluster startNodeInThisJvm() {
+        return owned(TestCluster.startInOneJvm(folder, 1, options()));
+    }
+
+    private TestCluster owned(TestCluster cluster) {
+        closings.push(cluster::close);
+        return cluster;
+    }
+
+    /** Starts a {@code parvi} command on this store. */
+    Run parvi(String... arguments) throws IOException {
+        var log = folder.resolve(++commands + "-" + arguments[0] + ".log");
+        var all = new ArrayList<>(List.of(arguments));
+        all.addAll(options());
+        var run = new Run(Release.current().start(log, all), log);
+        closings.push(run::kill);
+        return run;
+    }
+
+    private List<String> options() {
+        return settings.entrySet().stream().map(setting -> "--set=" + setting).toList();
+    }
+
+    @Override
+    public void close() {
+        while (!closings.isEmpty()) closings.pop().run();
+    }
+
+    /** A process of the {@code parvi} command. */
+    record Run(Process process, Path log) {
+        String output() throws IOException {
+            return Files.readString(log);
+        }
+
+        /** Waits until a backup or a follower reports its first cut. */
+        Run awaitCut() throws IOException {
+            Bank.eventually().until(() -> !process.isAlive() || output().contains("has all commands until"));
+            requireRunning();
+            return this;
+        }
+
+        void requireRunning() throws IOException {
+            assertThat(process.isAlive()).as(output()).isTrue();
+        }
+
+        /** Waits for the end with this exit code, and returns the output. */
+        String awaitExit(int code) throws IOException, InterruptedException {
+            assertThat(process.waitFor(5, TimeUnit.MINUTES)).as(output()).isTrue();
+            assertThat(process.exitValue()).as(output()).isEqualTo(code);
+            return output();
+        }
+
+        void kill() {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+}
