@@ -278,6 +278,61 @@ tests:
               summary: 'The task kafka of a fails'
               description: 'The node repeats it. Its /status has the reason.'
               runbook: docs/runbook.md#parvitaskfails
+  - name: ParviBackupBehind
+    interval: 1m
+    input_series:
+      - series: 'parvi_backup_configured{instance="a"}'
+        values: '1x20'
+      - series: 'parvi_backup_configured{instance="b"}'
+        values: '1x20'
+      - series: 'parvi_backup_age_seconds{instance="a"}'
+        values: '1+60x20'
+    alert_rule_test:
+      - alertname: ParviBackupBehind
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+            exp_annotations:
+              summary: 'The backup is behind'
+              description: 'Its last cut is more than two minutes old, or no node writes it. Later commands could not be restored.'
+              runbook: docs/runbook.md#parvibackupbehind
+  - name: ParviBackupBehind without a writer
+    interval: 1m
+    input_series:
+      - series: 'parvi_backup_configured{instance="a"}'
+        values: '1x20'
+      - series: 'parvi_backup_configured{instance="b"}'
+        values: '1x20'
+      - series: 'parvi_backup_age_seconds{instance="a"}'
+        values: '1x5 stale'
+    alert_rule_test:
+      - alertname: ParviBackupBehind
+        eval_time: 7m
+      - alertname: ParviBackupBehind
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+            exp_annotations:
+              summary: 'The backup is behind'
+              description: 'Its last cut is more than two minutes old, or no node writes it. Later commands could not be restored.'
+              runbook: docs/runbook.md#parvibackupbehind
+  - name: ParviStandbyBehind
+    interval: 1m
+    input_series:
+      - series: 'parvi_standby_age_seconds{instance="a"}'
+        values: '1+60x20'
+    alert_rule_test:
+      - alertname: ParviStandbyBehind
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+            exp_annotations:
+              summary: 'The standby is behind'
+              description: 'Its last cut is more than a minute old. A forced promotion would lose the later commands.'
+              runbook: docs/runbook.md#parvistandbybehind
   - name: ParviOverloaded
     interval: 1m
     input_series:
@@ -380,6 +435,14 @@ tests:
         values: '0+100x60'
       - series: 'parvi_task_failing_seconds{task="kafka",instance="a"}'
         values: '0x60'
+      - series: 'parvi_backup_configured{instance="a"}'
+        values: '1x60'
+      - series: 'parvi_backup_configured{instance="b"}'
+        values: '1x60'
+      - series: 'parvi_backup_age_seconds{instance="a"}'
+        values: '2x60'
+      - series: 'parvi_standby_age_seconds{instance="c"}'
+        values: '2x60'
       - series: 'parvi_http_refusals_total{reason="overloaded",instance="a"}'
         values: '0x60'
       - series: 'parvi_dispatcher_delay_seconds_bucket{instance="a",le="0.5"}'
@@ -420,6 +483,10 @@ tests:
       - alertname: ParviCommandsLate
         eval_time: 50m
       - alertname: ParviTaskFails
+        eval_time: 50m
+      - alertname: ParviBackupBehind
+        eval_time: 50m
+      - alertname: ParviStandbyBehind
         eval_time: 50m
       - alertname: ParviOverloaded
         eval_time: 50m

@@ -137,6 +137,24 @@ groups:
           summary: 'The task {{ $labels.task }} of {{ $labels.instance }} fails'
           description: 'The node repeats it. Its /status has the reason.'
           runbook: docs/runbook.md#parvitaskfails
+      - alert: ParviBackupBehind
+        expr: 'max(parvi_backup_age_seconds) > 120 or (max(parvi_backup_configured) unless max(parvi_backup_age_seconds))'
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The backup is behind'
+          description: 'Its last cut is more than two minutes old, or no node writes it. Later commands could not be restored.'
+          runbook: docs/runbook.md#parvibackupbehind
+      - alert: ParviStandbyBehind
+        expr: 'max(parvi_standby_age_seconds) > 60'
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The standby is behind'
+          description: 'Its last cut is more than a minute old. A forced promotion would lose the later commands.'
+          runbook: docs/runbook.md#parvistandbybehind
       - alert: ParviOverloaded
         expr: 'sum by (instance) (rate(parvi_http_refusals_total{reason="overloaded"}[5m])) > 1'
         for: 5m

@@ -199,7 +199,13 @@ public final class Dashboards {
                         "Current transaction",
                         "s",
                         "Its duration. More than a second means that the store hangs.",
-                        Query.of("parvi_store_stalled_seconds", "{{instance}}")));
+                        Query.of("parvi_store_stalled_seconds", "{{instance}}")),
+                Panel.of(
+                        "Age of backup and standby",
+                        "s",
+                        "Commands of this time are not copied yet. Expect a few seconds, and no curve without a backup or a standby.",
+                        Query.of("max(parvi_backup_age_seconds)", "backup"),
+                        Query.of("max(parvi_standby_age_seconds)", "standby")));
     }
 
     private static Dashboard edge() {

@@ -32,7 +32,7 @@ class AlertRulesTest {
         var headings = Files.readAllLines(RUNBOOK);
 
         assertThat(alerts).hasSizeGreaterThan(10).doesNotHaveDuplicates();
-        assertThat(names(FIRED, TESTS)).containsExactlyElementsOf(alerts);
+        assertThat(names(FIRED, TESTS).stream().distinct()).containsExactlyElementsOf(alerts);
         assertThat(alerts).allSatisfy(alert -> {
             assertThat(headings).contains("## " + alert);
             assertThat(Files.readString(RULES))

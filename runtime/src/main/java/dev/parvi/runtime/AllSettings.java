@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.metrics.MetricsSettings;
 import dev.parvi.persistence.PersistenceSettings;
+import dev.parvi.persistence.transfer.BackupSettings;
 import dev.parvi.runtime.config.DangerousSettings;
 import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.NodeSettings;
@@ -18,6 +19,7 @@ record AllSettings(
         HttpSettings http,
         ShardingSettings sharding,
         PersistenceSettings persistence,
+        BackupSettings backup,
         MetricsSettings metrics,
         ConsoleSettings console,
         TracesSettings traces) {
@@ -33,6 +35,7 @@ record AllSettings(
                 NodeSettings.reading(() -> ShardingSettings.from(config))
                         .withReplyBytesMax(http.limits().bodyBytesMax()),
                 NodeSettings.reading(() -> PersistenceSettings.from(config)),
+                NodeSettings.reading(() -> BackupSettings.from(config)),
                 NodeSettings.reading(() -> MetricsSettings.from(config)),
                 NodeSettings.reading(() -> ConsoleSettings.from(config)),
                 NodeSettings.reading(() -> TracesSettings.from(config)));

@@ -65,6 +65,11 @@ final class GracefulShutdown {
                 () -> consumers.get().thenApply(ended -> Done.done()));
     }
 
+    /** Stops the backup when the entities of this node have stored everything. */
+    void stopLast(Supplier<CompletableFuture<Void>> backup) {
+        add("shards-settle", "finish-backup", () -> backup.get().thenApply(ended -> Done.done()));
+    }
+
     /**
      * Gives up the node's memberships after the end of its actor system. A system that ends without the first phase has crashed, and the
      * other nodes must detect this as if its process had ended.

@@ -7,6 +7,7 @@ import dev.parvi.http.signin.SignIn;
 import dev.parvi.metrics.MetricsPage;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.delivery.StoreAdapter;
+import dev.parvi.runtime.backup.NodeBackup;
 import dev.parvi.runtime.cluster.ClusterEntry;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.code.UserCode;
@@ -28,6 +29,7 @@ import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.runtime.membership.NodeMembership;
 import dev.parvi.sharding.ShardedEntities;
 import dev.parvi.traces.Traces;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ActorSystem;
@@ -69,6 +71,8 @@ final class NodeStarter {
         var http = all.http();
         if (hosting.servesClients()) Ports.requireFree(http.host(), http.port(), "parvi.http");
         Ports.requireFree(settings.host(), settings.port(), "parvi.node");
+        var backup = NodeBackup.of(all.backup(), config);
+        backup.ifPresent(opened -> termination.thenRun(opened::close));
         var signIn = NodeSettings.reading(() -> SignIn.start(http.security()));
         termination.thenRun(signIn::close);
         var management = ManagementPort.open(all, hosting, signIn, termination);
@@ -77,7 +81,8 @@ final class NodeStarter {
         termination.thenRun(Traces.open(all.traces(), settings.name(), Build.version())::close);
 
         var code = ServedCode.of(userCode, config, http);
-        var roles = code.roles(settings);
+        var roles = new ArrayList<>(code.roles(settings));
+        if (backup.isPresent()) roles.add(NodeBackup.ROLE);
         var forSystem = settings.forActorSystem(config, http.limits().frameBytes());
         var system = NodeActorSystem.create(NodeSettings.withRoles(forSystem, roles), settings, termination);
         var opened = OpenedStore.open(system, all, directory, code);
@@ -110,6 +115,7 @@ final class NodeStarter {
                 inStore,
                 entities,
                 clients,
+                backup.orElse(null),
                 code.typeNames(),
                 opened.unservedTypes());
         return join(node, entry, code, generation, opened.hasIndexes());
@@ -174,6 +180,7 @@ final class NodeStarter {
             if (settings.runsConsumers())
                 tasks.consume(code, consumers, all.http().limits().idBytesMax(), generation, shutdown);
         });
+        tasks.backUp(shutdown);
         tasks.watchThisMachine();
         tasks.updateMetrics(readiness, positions);
         entry.join(node.contactPoint());

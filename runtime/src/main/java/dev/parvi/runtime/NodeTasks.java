@@ -97,6 +97,15 @@ final class NodeTasks {
         termination.thenRun(() -> connectors.stop(stopConsumers.get()).join());
     }
 
+    /** Does nothing if the node has no backup. */
+    void backUp(GracefulShutdown shutdown) {
+        var backup = node.backup();
+        if (backup == null) return;
+        termination.thenRun(PeriodicTask.every(TASKS_INTERVAL, "backup-metrics", backup::updateMetrics)::close);
+        shutdown.stopLast(backup::finish);
+        whenAdmitted("backup-start", () -> backup.start(cluster, node.store()));
+    }
+
     void buildIndexes(List<Entity<?, ?>> entities) {
         node.store().lists().ifPresent(lists -> {
             var snapshots = EventStoreExtension.of(node.system()).snapshots();

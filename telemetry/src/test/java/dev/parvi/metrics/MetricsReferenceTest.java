@@ -48,6 +48,10 @@ class MetricsReferenceTest {
             consumer.onTimer(1);
             consumer.showHeld(1);
             ConsumerMetrics.showLag("follow-ups", 1);
+            var backup = new BackupMetrics();
+            backup.showConfigured();
+            backup.showAge(Duration.ZERO);
+            backup.showStandbyAge(Duration.ZERO);
             TopicMetrics.showLag("positions", 1);
             try (var ignored = BackgroundTask.occasional("kafka")) {
                 new TaskMetrics().update();

@@ -114,6 +114,7 @@ public final class ManagementRoutes {
             writeEntities(json);
             writeClients(json);
             writeStore(json);
+            writeBackup(json);
         });
     }
 
@@ -200,6 +201,17 @@ public final class ManagementRoutes {
         json.writeNumberField("fenced", stats.fenced());
         json.writeNumberField("failed", stats.failed());
         json.writeNumberField("queued", stats.queued());
+        json.writeEndObject();
+    }
+
+    private void writeBackup(JsonGenerator json) throws IOException {
+        var backup = node.backup();
+        if (backup == null) return;
+        json.writeObjectFieldStart("backup");
+        json.writeStringField("to", backup.location());
+        json.writeBooleanField("writtenHere", backup.isWrittenHere());
+        var cut = backup.lastCut();
+        if (cut.isPresent()) json.writeStringField("lastCut", cut.get().toString());
         json.writeEndObject();
     }
 

@@ -5,6 +5,7 @@ import dev.parvi.metrics.MetricsPage;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.protobuf.Finding;
+import dev.parvi.runtime.backup.NodeBackup;
 import dev.parvi.runtime.cluster.ClusterFindings;
 import dev.parvi.runtime.config.ClusterSizeSettings;
 import dev.parvi.runtime.config.Hosting;
@@ -18,10 +19,12 @@ import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.cluster.Cluster;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The running components of a node, and their addresses.
  *
+ * @param backup null if none is set
  * @param shownTypes the entity types that clients can use, in alphabetical order
  * @param unservedTypes the entity types that were in the store at the start but are not served, each with the most similar name of one that
  *     is
@@ -36,6 +39,7 @@ public record NodeComponents(
         NodeMembership inStore,
         ShardedEntities entities,
         ClientAccess clients,
+        @Nullable NodeBackup backup,
         List<String> shownTypes,
         Map<String, String> unservedTypes) {
     /** Starts the coordinated shutdown. Repeated calls have no effect. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class ConfigurationDocTest {
     private static final Pattern KEY = Pattern.compile(
-            "(?<![\\w.])parvi\\.(node|http|security|metrics|persistence|sharding|kafka|pekko-journal)(\\.[a-z0-9-]*[a-z0-9])+");
+            "(?<![\\w.])parvi\\.(node|http|security|metrics|persistence|backup|sharding|kafka|pekko-journal)(\\.[a-z0-9-]*[a-z0-9])+");
 
     private static final Path PAGE = Path.of("..", "docs", "configuration.md");
     private static final Path ADVANCED_PAGE = PAGE.resolveSibling("advanced-settings.md");

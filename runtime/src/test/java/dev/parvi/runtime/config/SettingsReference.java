@@ -32,6 +32,7 @@ final class SettingsReference {
             "parvi.persistence.postgres",
             "parvi.persistence.cassandra",
             "parvi.persistence.s3",
+            "parvi.backup",
             "parvi.metrics",
             "parvi.traces",
             "parvi.kafka",
@@ -46,7 +47,7 @@ final class SettingsReference {
             node.overlay node.data node.entities node.cluster node.host
             node.formation.contact-points node.formation.dns node.formation.kubernetes node.formation.nodes
             node.management.host node.management.port http.host http.port security.clients security.operators
-            persistence.store persistence.postgres.password persistence.cassandra.password
+            persistence.store persistence.postgres.password persistence.cassandra.password backup.to
             node.drain.notice sharding.live-entities-max
             """);
 
