@@ -148,6 +148,9 @@ final class EntityCalls {
             if (settings.isClosed()) admissionFilter.requireRate(target);
             var deadlineNanos = startedNanos + head.timeout().toNanos();
             var command = command(request, deadlineNanos);
+            var readOnly = history.whyReadOnly();
+            if (readOnly.isPresent() && lenient == null)
+                return CompletableFuture.completedFuture(response(readOnly.get(), request, shown));
             return admissionFilter
                     .enter(Admission.Work.TIMED, pending, head.timeout())
                     .thenCompose(permit -> retries.ask(sender, command, deadlineNanos, permit::waits))

@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +33,7 @@ public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final Duration READY_INTERVAL = Duration.ofMillis(50);
     /** Each phase of a drain has its own time limit. This one applies if a phase exceeds it. */
-    private static final Duration DRAIN_MAX = Duration.ofSeconds(90);
+    static final Duration DRAIN_MAX = Duration.ofSeconds(90);
 
     private final NodeComponents components;
     private final Readiness readiness;
@@ -53,12 +55,22 @@ public final class Node implements AutoCloseable {
      * @throws StartFailure for problems that the user can fix
      */
     public static Node start(Config config, UserCode code) {
-        return NodeStarter.start(config, code, Hosting.PROCESS);
+        return NodeStarter.start(config, code, Hosting.PROCESS, null);
+    }
+
+    /**
+     * Like {@link #start}, but serves a standby instead of refusing it, and returns only after its promotion.
+     *
+     * @param onStandby receives an action that drains the node and waits for its end. It returns false, and does nothing, after the promotion
+     * @throws StartFailure also if the node was stopped before the promotion, with the exit code 0
+     */
+    public static Node startOnAnyStore(Config config, UserCode code, Consumer<BooleanSupplier> onStandby) {
+        return NodeStarter.start(config, code, Hosting.PROCESS, onStandby);
     }
 
     /** Starts a node inside an application, and waits until it is ready. Stops it if that fails. */
     public static Node embed(LayeredSettings layers, UserCode code) {
-        var node = NodeStarter.start(layers.effective(), code, layers.hosting());
+        var node = NodeStarter.start(layers.effective(), code, layers.hosting(), null);
         try {
             node.awaitReady();
             return node;
@@ -144,7 +156,7 @@ public final class Node implements AutoCloseable {
     }
 
     private Optional<String> failure() {
-        return components.shutdownReason().flatMap(ShutdownFailures::of).map(StartFailure::sentence);
+        return ShutdownFailures.of(components).map(StartFailure::sentence);
     }
 
     /** Returns why the node should get no requests, if that is so. Does not wait. */

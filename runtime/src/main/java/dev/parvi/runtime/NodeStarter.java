@@ -5,7 +5,9 @@ import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.LocalClient;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.metrics.MetricsPage;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.persistence.StoredRole;
 import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.runtime.backup.NodeBackup;
 import dev.parvi.runtime.cluster.ClusterEntry;
@@ -25,6 +27,7 @@ import dev.parvi.runtime.history.NodeHistory;
 import dev.parvi.runtime.history.StateReplayer;
 import dev.parvi.runtime.history.StoreGeneration;
 import dev.parvi.runtime.management.ClientAccess;
+import dev.parvi.runtime.management.ManagementRoutes;
 import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.runtime.membership.NodeMembership;
 import dev.parvi.sharding.ShardedEntities;
@@ -32,8 +35,12 @@ import dev.parvi.traces.Traces;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the components of a node in order. The {@link Node} is created last, so no component can see it half-built. */
 final class NodeStarter {
@@ -43,6 +50,7 @@ final class NodeStarter {
     private final Hosting hosting;
     private final MemberDirectory directory;
     private final NodeTermination termination;
+    private final CompletableFuture<Void> checked = new CompletableFuture<>();
 
     private NodeStarter(Config config, Hosting hosting, NodeTermination termination) {
         this.config = config;
@@ -53,12 +61,16 @@ final class NodeStarter {
         this.termination = termination;
     }
 
-    /** The node closes the code at its end. After a failure, everything is closed and all threads of the node are stopped. */
-    static Node start(Config config, UserCode code, Hosting hosting) {
+    /**
+     * The node closes the code at its end. After a failure, everything is closed and all threads of the node are stopped.
+     *
+     * @param onStandby as in {@link Node#startOnAnyStore}; null to refuse a standby
+     */
+    static Node start(Config config, UserCode code, Hosting hosting, @Nullable Consumer<BooleanSupplier> onStandby) {
         var termination = new NodeTermination();
         termination.thenRun(code::close);
         try {
-            return new NodeStarter(config, hosting, termination).start(code);
+            return new NodeStarter(config, hosting, termination).start(code, onStandby);
         } catch (RuntimeException | Error failure) {
             var wasInterrupted = Thread.interrupted();
             termination.complete(Optional.empty());
@@ -67,7 +79,7 @@ final class NodeStarter {
         }
     }
 
-    private Node start(UserCode userCode) {
+    private Node start(UserCode userCode, @Nullable Consumer<BooleanSupplier> onStandby) {
         var http = all.http();
         if (hosting.servesClients()) Ports.requireFree(http.host(), http.port(), "parvi.http");
         Ports.requireFree(settings.host(), settings.port(), "parvi.node");
@@ -85,16 +97,29 @@ final class NodeStarter {
         if (backup.isPresent()) roles.add(NodeBackup.ROLE);
         var forSystem = settings.forActorSystem(config, http.limits().frameBytes());
         var system = NodeActorSystem.create(NodeSettings.withRoles(forSystem, roles), settings, termination);
-        var opened = OpenedStore.open(system, all, directory, code);
-        var store = opened.store();
-
+        var store = OpenedStore.connect(system);
         var journal = EventStoreExtension.of(system);
         var served = code.entitiesWithProbe();
         journal.checkSnapshots(served);
+
+        Runnable onWaiting = () -> {
+            if (hosting.servesOperators()) ManagementRoutes.answerWithoutStore(management);
+        };
+        var role = RoleCheck.await(store, all, onWaiting);
+        StandbyNode standby = null;
+        if (role.isStandby() && onStandby != null) {
+            standby = new StandbyNode(system, all, code, signIn, role);
+            onStandby.accept(stopping(standby));
+            standby.serve(management, metrics.join());
+            role = RoleCheck.await(store, all, onWaiting);
+        }
+        if (!role.isPrimary()) throw RoleCheck.notPrimary(role);
+        var opened = OpenedStore.open(store, all, directory, code);
+
         var entry = new ClusterEntry(system, settings, directory);
         var inStore = entry.startMembership(store);
         var generation = new StoreGeneration(store, inStore.admitted()::isDone);
-        journal.checkOwnership(generation.awaitedBy(inStore.membership()));
+        journal.checkOwnership(generation.awaitedBy(inStore.membership(), checked));
         var entities = ShardedEntities.start(
                 system,
                 served,
@@ -103,7 +128,7 @@ final class NodeStarter {
                 new StoreAdapter(store),
                 inStore.membership(),
                 generation::known);
-        var clients = serveClients(system, code, entities, inStore, generation, signIn);
+        var clients = serveClients(system, code, entities, inStore, generation, signIn, standby);
 
         var node = new NodeComponents(
                 settings,
@@ -118,7 +143,23 @@ final class NodeStarter {
                 backup.orElse(null),
                 code.typeNames(),
                 opened.unservedTypes());
-        return join(node, entry, code, generation, opened.hasIndexes());
+        return join(node, entry, code, generation, role, opened.hasIndexes());
+    }
+
+    private BooleanSupplier stopping(StandbyNode standby) {
+        return () -> standby.stop()
+                && termination
+                        .ended()
+                        .thenApply(ended -> true)
+                        .completeOnTimeout(false, Node.DRAIN_MAX.toSeconds(), TimeUnit.SECONDS)
+                        .join();
+    }
+
+    /** An import, a restore or a promotion needs the roster, so it may change the store until this node is admitted, but not afterwards. */
+    private void checkAgain(EventStore store, ServedCode code, StoredRole atStart) {
+        var role = RoleCheck.read(store);
+        if (!role.isPrimary()) throw RoleCheck.notPrimary(role);
+        if (role.revision() != atStart.revision()) OpenedStore.open(store, all, directory, code);
     }
 
     private ClientAccess serveClients(
@@ -127,7 +168,8 @@ final class NodeStarter {
             ShardedEntities entities,
             NodeMembership inStore,
             StoreGeneration generation,
-            SignIn signIn) {
+            SignIn signIn,
+            @Nullable StandbyNode standby) {
         var journal = EventStoreExtension.of(system);
         var queries = new AvailableQueries(
                 code.entities(),
@@ -136,6 +178,7 @@ final class NodeStarter {
                 new StateReplayer(journal.store(), journal.snapshots()),
                 all.sharding().limits().replyBytesMax());
         var history = new NodeHistory(journal, entities, queries, generation);
+        if (standby != null) return new ClientAccess(standby.handOver(entities, history), null);
         var local = hosting.isEmbedded()
                 ? new LocalClient(
                         system, code.types(), new ClientWithLists(entities, journal.store(), generation), all.http())
@@ -150,7 +193,12 @@ final class NodeStarter {
 
     /** Serves operators, prepares the shutdown, starts the background work, and only then searches for the cluster. */
     private Node join(
-            NodeComponents node, ClusterEntry entry, ServedCode code, StoreGeneration generation, boolean hasIndexes) {
+            NodeComponents node,
+            ClusterEntry entry,
+            ServedCode code,
+            StoreGeneration generation,
+            StoredRole role,
+            boolean hasIndexes) {
         var system = node.system();
         var up = new CompletableFuture<Void>();
         var address = Cluster.get(system).selfMember().address().toString();
@@ -169,11 +217,12 @@ final class NodeStarter {
                 shutdown.release(inFolder);
             } finally {
                 up.completeExceptionally(new IllegalStateException("the node has ended"));
-                termination.complete(node.shutdownReason().flatMap(ShutdownFailures::of));
+                termination.complete(ShutdownFailures.of(node));
             }
         });
 
-        var tasks = new NodeTasks(node, directory, termination);
+        var tasks = new NodeTasks(node, directory, termination, checked);
+        tasks.checkWhenAdmitted(() -> checkAgain(node.store(), code, role));
         tasks.whenUp("failure-detector-start", tasks::watchOtherMachines);
         tasks.whenAdmitted("consumer-start", () -> {
             up.complete(null);

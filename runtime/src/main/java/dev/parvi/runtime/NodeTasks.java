@@ -2,10 +2,12 @@ package dev.parvi.runtime;
 
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.NotServing;
 import dev.parvi.metrics.TaskMetrics;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.cluster.StoreOwnership;
+import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.ConsumerLag;
 import dev.parvi.runtime.consumers.Consumers;
@@ -36,8 +38,15 @@ final class NodeTasks {
     private final Cluster cluster;
     private final MemberDirectory directory;
     private final NodeTermination termination;
+    private final CompletableFuture<Void> checked;
 
-    NodeTasks(NodeComponents node, MemberDirectory directory, NodeTermination termination) {
+    /** @param checked is completed by {@link #checkWhenAdmitted} */
+    NodeTasks(
+            NodeComponents node,
+            MemberDirectory directory,
+            NodeTermination termination,
+            CompletableFuture<Void> checked) {
+        this.checked = checked;
         this.node = node;
         this.cluster = Cluster.get(node.system());
         this.directory = directory;
@@ -49,9 +58,23 @@ final class NodeTasks {
         cluster.registerOnMemberUp(() -> termination.thenRun(PeriodicTask.untilDone(name, start)::close));
     }
 
-    /** Like {@link #whenUp}, but also waits for the roster. Before that, this node may belong to a second cluster, and must not write. */
+    /** Like {@link #whenUp}, but also waits for the roster and the check. Before that, this node may belong to a second cluster, and must not write. */
     void whenAdmitted(String name, BackgroundTask.Work start) {
-        var unused = node.inStore().admitted().thenRun(() -> whenUp(name, start));
+        var unused = checked.thenRun(() -> whenUp(name, start));
+    }
+
+    /** Lets the node serve if the check passes after its admission. Ends the node if it throws {@link StartFailure}. */
+    void checkWhenAdmitted(Runnable check) {
+        BackgroundTask.Work attempt = () -> {
+            try {
+                check.run();
+                checked.complete(null);
+            } catch (StartFailure refusal) {
+                checked.completeExceptionally(new NotServing("this node cannot use its store"));
+                ShutdownFailures.end(node, refusal);
+            }
+        };
+        var unused = node.inStore().admitted().thenRun(() -> whenUp("role-check", attempt));
     }
 
     void watchOtherMachines() {

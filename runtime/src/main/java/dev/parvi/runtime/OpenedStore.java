@@ -18,17 +18,21 @@ import org.apache.pekko.actor.ActorSystem;
  *
  * @param unservedTypes as in {@link dev.parvi.runtime.management.NodeComponents}
  */
-record OpenedStore(EventStore store, Map<String, String> unservedTypes, boolean hasIndexes) {
-    /** Opens and checks the store, and declares the indexes. Throws {@link StartFailure} if the node cannot use it. */
-    static OpenedStore open(ActorSystem system, AllSettings all, MemberDirectory directory, ServedCode code) {
+record OpenedStore(Map<String, String> unservedTypes, boolean hasIndexes) {
+    /** Connects to the store. Throws {@link StartFailure} if that is impossible. */
+    static EventStore connect(ActorSystem system) {
+        return orRefuseStart(() -> EventStoreExtension.of(system).store());
+    }
+
+    /** Claims and checks a primary, and declares the indexes. Throws {@link StartFailure} if the node cannot use it. */
+    static OpenedStore open(EventStore store, AllSettings all, MemberDirectory directory, ServedCode code) {
         var timeout = all.persistence().giveUpAfter();
-        var store = orRefuseStart(() -> EventStoreExtension.of(system).store());
         StoreOwnership.require(store, all.node(), directory, timeout);
         var unserved =
                 StoredSchemas.require(store, code.types(), code.consumers(), code.connectors(), all.node(), timeout);
         var hasIndexes =
                 orRefuseStart(() -> store.lists().isPresent() && StoredIndexes.declare(store, code.entities()));
-        return new OpenedStore(store, unserved, hasIndexes);
+        return new OpenedStore(unserved, hasIndexes);
     }
 
     private static <T> T orRefuseStart(Supplier<T> access) {

@@ -1,6 +1,7 @@
 package dev.parvi.runtime;
 
 import dev.parvi.runtime.config.StartFailure;
+import dev.parvi.runtime.management.NodeComponents;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -27,8 +28,18 @@ final class ShutdownFailures {
 
     private ShutdownFailures() {}
 
-    /** Returns the failure for a reason, or an empty result if the node was asked to stop. */
-    static Optional<StartFailure> of(CoordinatedShutdown.Reason reason) {
-        return Optional.ofNullable(BY_REASON.get(reason));
+    /** Ends the node with this failure. */
+    static void end(NodeComponents node, StartFailure failure) {
+        var unused = CoordinatedShutdown.get(node.system()).runAll(new Refused(failure));
     }
+
+    /** Returns why the node ends, or an empty result if it runs or was asked to stop. */
+    static Optional<StartFailure> of(NodeComponents node) {
+        var successor = node.inStore().membership().roster().successor();
+        return node.shutdownReason()
+                .map(reason -> reason instanceof Refused refused ? refused.failure() : BY_REASON.get(reason))
+                .map(failure -> successor.isEmpty() ? failure : RoleCheck.sealed(successor));
+    }
+
+    private record Refused(StartFailure failure) implements CoordinatedShutdown.Reason {}
 }

@@ -76,6 +76,11 @@ public interface EntityHistory {
         return owner.ask(query).thenApply(outcome -> new Available(outcome, false));
     }
 
+    /** Returns the response to all commands, and to queries that need the owner, if a retry on this node would get the same. */
+    default Optional<NotServing> whyReadOnly() {
+        return Optional.empty();
+    }
+
     /** An outcome that may lack commands that were acknowledged before the query began, if it says so. */
     record Available(CommandOutcome outcome, boolean mayBeOutdated) {}
 

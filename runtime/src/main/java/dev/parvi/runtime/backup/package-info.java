@@ -1,4 +1,4 @@
-/** The continuous backup that a node writes, and what a node does with a store that is not a primary. */
+/** The continuous backup that a node writes. */
 @NullMarked
 package dev.parvi.runtime.backup;
 

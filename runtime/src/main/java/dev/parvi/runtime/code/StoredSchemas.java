@@ -45,6 +45,11 @@ public final class StoredSchemas {
         }
     }
 
+    /** Compares only the events, and records nothing. Throws {@link UnusableStore} if the store does not respond. */
+    public static void requireReadable(EventStore store, List<EntityType<?, ?>> types, NodeSettings settings) {
+        new SchemaCheck(store, types).firstProblem(settings.acceptedChanges()).ifPresent(StoredSchemas::refuse);
+    }
+
     /** Records nothing before all comparisons have passed, because a recorded release may always return. */
     private static Map<String, String> require(
             EventStore store,

@@ -1,8 +1,6 @@
 package dev.parvi.runtime.history;
 
-import com.google.protobuf.Message;
 import dev.parvi.entity.CommandOutcome;
-import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
@@ -84,19 +82,14 @@ public final class AvailableQueries {
     private void replay(EntityCommand query, CompletableFuture<CommandOutcome> result) {
         try {
             var entity = types.get(query.type().name());
-            if (entity != null) result.complete(current(entity, query.id()).answer(query, Instant.now()));
+            if (entity != null)
+                result.complete(
+                        replayer.current(entity, query.id(), replyBytesMax).answer(query, Instant.now()));
         } catch (RuntimeException unread) {
             LOG.debug("{} was not read from the store", query.entity(), unread);
         } finally {
             replays.release();
         }
-    }
-
-    private <S extends Message, E extends Message> CommandPipeline.Version<S, E> current(
-            Entity<S, E> entity, String id) {
-        var last = replayer.current(entity, id);
-        return new CommandPipeline.Version<>(
-                entity, id, last.revision(), last.state(), last.isDeleted(), replyBytesMax, last.generation());
     }
 
     private static boolean isAnswer(CommandOutcome outcome) {

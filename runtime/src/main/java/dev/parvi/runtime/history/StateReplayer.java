@@ -71,10 +71,23 @@ public final class StateReplayer {
     }
 
     /** Returns the entity after its last stored event. Throws as {@link #at} does. */
-    <S extends Message, E extends Message> CommandPipeline.Version<S, E> current(Entity<S, E> entity, String id) {
+    <S extends Message, E extends Message> CommandPipeline.Version<S, E> current(
+            Entity<S, E> entity, String id, int replyBytesMax) {
         var replayed = new Replay<>(entity, id);
         replayed.to(join(store.head(replayed.name)), null);
-        return replayed.pipeline.version();
+        return replayed.version(replyBytesMax);
+    }
+
+    /** Like {@link #current}, but throws {@link NotServing} while a copy has stored only some events of a command. */
+    <S extends Message, E extends Message> CommandPipeline.Version<S, E> currentOfCopy(
+            Entity<S, E> entity, String id, int replyBytesMax) {
+        var replayed = new Replay<>(entity, id);
+        replayed.to(join(store.head(replayed.name)), null);
+        // The last event of a command has its outcome. Events from other systems have no method.
+        var last = replayed.last;
+        if (!last.getMethod().isEmpty() && !last.hasOutcome() && !CommandPipeline.isTombstone(last))
+            throw new NotServing("the last command of " + replayed.name + " is not copied completely");
+        return replayed.version(replyBytesMax);
     }
 
     private static Instant time(String when) {
@@ -149,6 +162,12 @@ public final class StateReplayer {
                 }
             }
             return stateAt();
+        }
+
+        CommandPipeline.Version<S, E> version(int replyBytesMax) {
+            var at = pipeline.version();
+            return new CommandPipeline.Version<>(
+                    at.entity(), at.id(), at.revision(), at.state(), at.isDeleted(), replyBytesMax, at.generation());
         }
 
         private IllegalArgumentException removed(long revision) {

@@ -42,8 +42,12 @@ public final class StoreGeneration {
         return role().thenApply(StoreRole::getGeneration);
     }
 
-    /** Returns an ownership that lets entities recover only when the generation is {@link #known}. */
-    public Ownership awaitedBy(Ownership membership) {
+    /**
+     * Returns an ownership that lets entities recover only when the generation is {@link #known}.
+     *
+     * @param checked completes when the node has found after its admission that it may serve the store
+     */
+    public Ownership awaitedBy(Ownership membership, CompletableFuture<Void> checked) {
         return new Ownership() {
             @Override
             public boolean isCertain() {
@@ -59,7 +63,8 @@ public final class StoreGeneration {
             public CompletableFuture<Void> awaitTakeOver() {
                 return membership
                         .awaitTakeOver()
-                        .thenCompose(admitted -> role())
+                        .thenCompose(admitted -> checked)
+                        .thenCompose(usable -> role())
                         .thenAccept(read -> {});
             }
         };

@@ -2,6 +2,7 @@ package dev.parvi.runtime.management;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.parvi.http.signin.SignIn;
+import dev.parvi.metrics.MetricsPage;
 import dev.parvi.runtime.config.Build;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.NodeSetup;
@@ -58,12 +59,9 @@ public final class ManagementRoutes {
         if (!node.hosting().servesOperators()) return;
         if (!node.hosting().isEmbedded()) LogLevels.addTo(server);
         server.on("GET", "/ready", this::ready)
-                .on("GET", "/alive", this::alive)
+                .on("GET", "/alive", () -> alive(liveness))
                 .on("GET", "/status", this::status)
-                .on(
-                        "GET",
-                        "/metrics",
-                        () -> Answer.text(200, METRICS, node.metrics().text()))
+                .on("GET", "/metrics", () -> metrics(node.metrics()))
                 .on("POST", "/drain", this::drain);
     }
 
@@ -76,11 +74,15 @@ public final class ManagementRoutes {
         });
     }
 
-    private static Answer notReady(String reason) {
+    static Answer metrics(MetricsPage page) {
+        return Answer.text(200, METRICS, page.text());
+    }
+
+    static Answer notReady(String reason) {
         return Answer.problem(503, "not-ready", "Not ready: " + reason + ".");
     }
 
-    private Answer alive() {
+    static Answer alive(Liveness liveness) {
         return liveness.problem()
                 .map(problem -> Answer.problem(503, "not-alive", "Restart this node: " + problem + "."))
                 .orElseGet(ManagementRoutes::isAlive);
@@ -92,15 +94,16 @@ public final class ManagementRoutes {
 
     private Answer drain() {
         node.drain();
+        return draining();
+    }
+
+    static Answer draining() {
         return Answer.json(202, json -> json.writeBooleanField("draining", true));
     }
 
     private Answer status() {
         return Answer.json(200, json -> {
-            json.writeStringField("node", node.settings().name());
-            json.writeStringField("version", Build.version());
-            json.writeStringField("commit", Build.commit());
-            json.writeNumberField("pid", ProcessHandle.current().pid());
+            writeProcess(json, node.settings());
             json.writeStringField("http", node.clientUrl());
             json.writeStringField("management", node.managementUrl());
             json.writeStringField("cluster", NodeSetup.of(system).founder().cluster());
@@ -118,6 +121,13 @@ public final class ManagementRoutes {
         });
     }
 
+    static void writeProcess(JsonGenerator json, NodeSettings settings) throws IOException {
+        json.writeStringField("node", settings.name());
+        json.writeStringField("version", Build.version());
+        json.writeStringField("commit", Build.commit());
+        json.writeNumberField("pid", ProcessHandle.current().pid());
+    }
+
     private void writeFindings(JsonGenerator json) throws IOException {
         json.writeArrayFieldStart("findings");
         for (var finding : node.findings()) {
@@ -129,7 +139,7 @@ public final class ManagementRoutes {
         json.writeEndArray();
     }
 
-    private static void writeFailingTasks(JsonGenerator json) throws IOException {
+    static void writeFailingTasks(JsonGenerator json) throws IOException {
         json.writeArrayFieldStart("failingTasks");
         for (var task : BackgroundTask.failing()) {
             json.writeStartObject();

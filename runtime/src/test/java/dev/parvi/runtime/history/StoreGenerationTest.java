@@ -7,6 +7,7 @@ import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
 import dev.parvi.protobuf.StoreRole;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,10 @@ class StoreGenerationTest {
         var restored = StoreRole.newBuilder().setGeneration(500_000).build();
         StoredRole.read(store).join().replace(store, restored).join();
         isAdmitted.set(true);
-        generation.awaitedBy(Ownership.ALWAYS).awaitTakeOver().join();
+        generation
+                .awaitedBy(Ownership.ALWAYS, CompletableFuture.completedFuture(null))
+                .awaitTakeOver()
+                .join();
 
         assertThat(generation.known()).isEqualTo(500_000);
     }

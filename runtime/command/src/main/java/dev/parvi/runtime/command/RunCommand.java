@@ -16,6 +16,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -55,6 +56,7 @@ final class RunCommand implements Callable<Integer> {
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     private final AtomicReference<@Nullable Node> running = new AtomicReference<>();
+    private volatile BooleanSupplier stopStandby = () -> false;
     private volatile EntityJars jars = EntityJars.NONE;
 
     static LayeredSettings layers(List<String> arguments) {
@@ -79,7 +81,7 @@ final class RunCommand implements Callable<Integer> {
 
     private int run(LayeredSettings layers, UserCode code) {
         Runtime.getRuntime().addShutdownHook(new Thread(this::drainAndHalt, "parvi-drain"));
-        var node = Node.start(layers.effective(), code);
+        var node = Node.startOnAnyStore(layers.effective(), code, stop -> stopStandby = stop);
         running.set(node);
         try {
             node.awaitReady();
@@ -98,8 +100,8 @@ final class RunCommand implements Callable<Integer> {
     /** Ends with exit code 0 instead of the JVM's 143, so that a supervisor can distinguish a stop from a crash. */
     private void drainAndHalt() {
         var node = running.getAndSet(null);
-        if (node == null) return;
-        var exit = node.stop() ? StartFailure.Exit.OK : StartFailure.Exit.FAULT;
+        if (node == null && !stopStandby.getAsBoolean()) return;
+        var exit = node == null || node.stop() ? StartFailure.Exit.OK : StartFailure.Exit.FAULT;
         jars.close();
         Runtime.getRuntime().halt(exit.code());
     }
