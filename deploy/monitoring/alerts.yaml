@@ -138,7 +138,7 @@ groups:
           description: 'The node repeats it. Its /status has the reason.'
           runbook: docs/runbook.md#parvitaskfails
       - alert: ParviBackupBehind
-        expr: 'max(parvi_backup_age_seconds) > 120 or (max(parvi_backup_configured) unless max(parvi_backup_age_seconds))'
+        expr: 'max(parvi_backup_age_seconds) > 120 or (max(parvi_backup_configured) > 0 unless max(parvi_backup_age_seconds))'
         for: 3m
         labels:
           severity: critical

@@ -35,7 +35,7 @@ public final class BackupMetrics implements AutoCloseable {
 
     /** Removes the age of the backup, because another node reports it. */
     public synchronized void hideAge() {
-        if (shown.remove(AGE)) AGE.withoutTags().remove();
+        if (shown.remove(AGE)) hide(AGE);
     }
 
     public void showStandbyAge(Duration age) {
@@ -48,10 +48,15 @@ public final class BackupMetrics implements AutoCloseable {
         metric.withoutTags().update(Math.max(0, value));
     }
 
+    /** The page for Prometheus keeps the last value of a removed gauge, which must not fire an alert. */
+    private static void hide(Metric.Gauge metric) {
+        metric.withoutTags().update(0).remove();
+    }
+
     @Override
     public synchronized void close() {
         isClosed = true;
-        shown.forEach(metric -> metric.withoutTags().remove());
+        shown.forEach(BackupMetrics::hide);
         shown.clear();
     }
 }

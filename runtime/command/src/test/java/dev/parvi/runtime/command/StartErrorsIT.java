@@ -98,6 +98,8 @@ class StartErrorsIT {
     void an_invalid_value_is_reported_with_its_key() throws Exception {
         assertUserError(2, "parvi.node.log", "run", "--log", "loud");
         assertUserError(2, "parvi.http.depth-max", "run", "--set", "parvi.http.depth-max=1000");
+        assertUserError(2, "parvi.backup.keep", "run", "--set", "parvi.backup.keep=1s");
+        assertUserError(2, "parvi.backup.to cannot be used", "run", "--port", "0", "--set", "parvi.backup.to=ftp://a");
     }
 
     @Test

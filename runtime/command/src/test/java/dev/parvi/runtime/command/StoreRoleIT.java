@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StoreRoleIT {
     private static final Duration WAIT_MAX = Duration.ofSeconds(90);
     private static final Pattern READ_ONLY = Pattern.compile("read-only at (\\S+), management (http://[\\d.:]+)");
+    private static final Pattern STANDBY_AGE = Pattern.compile("\nparvi_standby_age_seconds (\\S+)");
     private static final String UNFINISHED = "The store has an unfinished copy of shop.parvi";
 
     @TempDir
@@ -45,7 +46,7 @@ class StoreRoleIT {
             try (var node = RunningNode.start(folder)) {
                 assertRefused(node, "The store is sealed, and its data has moved to postgres://db/new");
             }
-            assertUnclaimed(store);
+            assertUnclaimed();
         }
     }
 
@@ -62,7 +63,7 @@ class StoreRoleIT {
 
                 assertRefused(node, UNFINISHED);
             }
-            assertUnclaimed(store);
+            assertUnclaimed();
         }
     }
 
@@ -101,7 +102,7 @@ class StoreRoleIT {
                 assertThat(jvm.awaitExit(WAIT_MAX)).isZero();
             }
             assertThat(store.head(Roster.LOG).join()).isZero();
-            assertUnclaimed(store);
+            assertUnclaimed();
         }
     }
 
@@ -139,10 +140,10 @@ class StoreRoleIT {
                 assertThat(standby.get("a")).contains("\"15\"");
                 assertThat(query(standby, 4).headers().firstValue("Possibly-Outdated"))
                         .isEmpty();
-                assertThat(standby.ask("/counter/a/outcomes/first").statusCode())
+                assertThat(standby.ask("/counter/a/commands/first").statusCode())
                         .isEqualTo(200);
                 assertThat(standby.members()).isEqualTo(1);
-                await().atMost(WAIT_MAX).until(() -> !hasStandbyAge(standby));
+                await().atMost(WAIT_MAX).until(() -> standbyAge(standby) == 0);
                 assertRefused(primaryJvm, "The store is sealed, and its data has moved to " + url(other));
             }
         }
@@ -157,7 +158,7 @@ class StoreRoleIT {
                 standby.ask("/counter/a"),
                 standby.ask("/counter"),
                 standby.ask("/counter/a/events"),
-                standby.ask("/counter/a/outcomes/unknown"))) {
+                standby.ask("/counter/a/commands/unknown"))) {
             assertThat(refused.statusCode()).as(refused.body()).isEqualTo(503);
             assertThat(refused.headers().firstValue("Retry-After")).isPresent();
             assertThat(refused.body())
@@ -166,11 +167,12 @@ class StoreRoleIT {
         }
         assertThat(standby.management("GET", "/ready").body()).contains("\"ready\":true", "\"standby\":true");
         assertThat(standby.management("GET", "/alive").statusCode()).isEqualTo(200);
-        await().atMost(WAIT_MAX).until(() -> hasStandbyAge(standby));
+        await().atMost(WAIT_MAX).until(() -> standbyAge(standby) > 0);
     }
 
-    private static boolean hasStandbyAge(RunningNode node) {
-        return node.management("GET", "/metrics").body().contains("\nparvi_standby_age_seconds ");
+    private static double standbyAge(RunningNode node) {
+        var age = STANDBY_AGE.matcher(node.management("GET", "/metrics").body());
+        return age.find() ? Double.parseDouble(age.group(1)) : 0;
     }
 
     private static HttpResponse<String> query(RunningNode node, int minRevision, String... more) {
@@ -196,8 +198,10 @@ class StoreRoleIT {
     }
 
     /** The claim is the first write of a node. */
-    private static void assertUnclaimed(EventStore store) {
-        assertThat(store.claim("test", "here", false).join().cluster()).isEqualTo("test");
+    private void assertUnclaimed() throws IOException {
+        try (var store = open(folder)) {
+            assertThat(store.claim("test", "here", false).join().cluster()).isEqualTo("test");
+        }
     }
 
     private static void setRole(EventStore store, StoreRole.Kind kind) {
