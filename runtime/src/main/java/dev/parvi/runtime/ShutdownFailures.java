@@ -37,7 +37,9 @@ final class ShutdownFailures {
     static Optional<StartFailure> of(NodeComponents node) {
         var successor = node.inStore().membership().roster().successor();
         return node.shutdownReason()
-                .map(reason -> reason instanceof Refused refused ? refused.failure() : BY_REASON.get(reason))
+                .flatMap(reason -> reason instanceof Refused refused
+                        ? Optional.of(refused.failure())
+                        : Optional.ofNullable(BY_REASON.get(reason)))
                 .map(failure -> successor.isEmpty() ? failure : RoleCheck.sealed(successor));
     }
 

@@ -22,7 +22,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -135,6 +137,8 @@ class StoreRoleIT {
                 assertThat(query(standby, 2).body()).contains("\"3\"");
 
                 primary.add("a", 4);
+                var answers =
+                        CompletableFuture.supplyAsync(() -> addUntilRefused(primary), work -> new Thread(work).start());
                 parvi("promote", "--store", url(other));
                 await().atMost(WAIT_MAX).until(() -> standby.add("a", 8, "last").statusCode() == 200);
                 assertThat(standby.get("a")).contains("\"15\"");
@@ -142,11 +146,24 @@ class StoreRoleIT {
                         .isEmpty();
                 assertThat(standby.ask("/counter/a/commands/first").statusCode())
                         .isEqualTo(200);
+                assertThat(answers.join()).last().isIn(503, 504);
+                assertThat(standby.get("busy"))
+                        .containsAnyOf(
+                                '"' + String.valueOf(answers.join().size() - 1) + '"',
+                                '"' + String.valueOf(answers.join().size()) + '"');
                 assertThat(standby.members()).isEqualTo(1);
                 await().atMost(WAIT_MAX).until(() -> standbyAge(standby) == 0);
                 assertRefused(primaryJvm, "The store is sealed, and its data has moved to " + url(other));
             }
         }
+    }
+
+    /** Returns the status of each command. The last one is not 200, and may have been stored. */
+    private static List<Integer> addUntilRefused(RunningNode node) {
+        var statuses = new ArrayList<Integer>();
+        do statuses.add(node.add("busy", 1, "key-" + statuses.size()).statusCode());
+        while (statuses.get(statuses.size() - 1) == 200);
+        return statuses;
     }
 
     private static void assertReadOnly(RunningNode standby) {
