@@ -75,7 +75,8 @@ class LostCommandIT {
     @Test
     void the_list_equals_what_clients_got_after_the_copy() throws Exception {
         var first = Files.createDirectory(folder.resolve("first"));
-        var second = Files.createDirectories(folder.resolve("second/data")).getParent();
+        var second = folder.resolve("second");
+        Files.createDirectories(second.resolve("data"));
         var expected = new ArrayList<String>();
         try (var child = RunningNode.start(first)) {
             var node = RunningNode.awaitReady(first, child);
