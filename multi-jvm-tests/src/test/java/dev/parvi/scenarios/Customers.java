@@ -35,7 +35,8 @@ final class Customers implements AutoCloseable {
 
     private static final int CLIENTS = 4;
     private static final int TIMER_SECONDS_MAX = 12;
-    private static final long PAUSE_MILLIS = 200;
+    private static final long PAUSE_MILLIS = 50;
+    private static final long PAUSE_MILLIS_MAX = 1_500;
     private static final Duration ANSWER_MAX = Duration.ofMinutes(8);
 
     /** Every winner can pay. One who cannot is asked again only after hours. */
@@ -75,8 +76,11 @@ final class Customers implements AutoCloseable {
             var random = new Random(client);
             clients.add(threads.submit(() -> {
                 while (!isStopped) {
+                    var begun = Instant.now();
                     act(random);
-                    Thread.sleep(PAUSE_MILLIS);
+                    // On a busy machine, the load must leave processor time for the copier.
+                    var millis = Duration.between(begun, Instant.now()).toMillis();
+                    Thread.sleep(Math.min(PAUSE_MILLIS + 10 * millis, PAUSE_MILLIS_MAX));
                 }
                 return null;
             }));

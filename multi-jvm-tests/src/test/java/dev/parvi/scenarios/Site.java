@@ -11,6 +11,7 @@ import dev.parvi.testkit.cluster.TestStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Site implements AutoCloseable {
     private static final String STORE = "parvi.persistence.store";
+    private static final Duration COMMAND_MAX = Duration.ofMinutes(8);
 
     private final Path folder;
     private final Map<String, String> settings = new HashMap<>();
@@ -100,7 +102,9 @@ final class Site implements AutoCloseable {
 
         /** Waits until a backup or a follower reports its first cut. */
         Run awaitCut() throws IOException {
-            Bank.eventually().until(() -> !process.isAlive() || output().contains("has all commands until"));
+            Bank.eventually()
+                    .atMost(COMMAND_MAX)
+                    .until(() -> !process.isAlive() || output().contains("has all commands until"));
             requireRunning();
             return this;
         }
@@ -111,7 +115,9 @@ final class Site implements AutoCloseable {
 
         /** Waits for the end with this exit code, and returns the output. */
         String awaitExit(int code) throws IOException, InterruptedException {
-            assertThat(process.waitFor(5, TimeUnit.MINUTES)).as(output()).isTrue();
+            assertThat(process.waitFor(COMMAND_MAX.toSeconds(), TimeUnit.SECONDS))
+                    .as(output())
+                    .isTrue();
             assertThat(process.exitValue()).as(output()).isEqualTo(code);
             return output();
         }
