@@ -40,7 +40,7 @@ class RestoreScenario {
         List<Receipt> receipts;
         try (var source = new Site(TestStore.POSTGRES, folder.resolve("source"));
                 var customers = new Customers()) {
-            customers.start(source.startNodes(2).nodes());
+            customers.start(source.startNodesInThisJvm(2).nodes());
             moments = backUpWithKills(source, 4, Duration.ofSeconds(8));
             customers.stop();
             receipts = customers.receipts();
@@ -59,7 +59,7 @@ class RestoreScenario {
         Instant ended;
         try (var source = new Site(TestStore.CASSANDRA, folder.resolve("source"));
                 var customers = new Customers()) {
-            customers.start(source.startNodes(2).nodes());
+            customers.start(source.startNodesInThisJvm(2).nodes());
             moments = backUpWithKills(source, 2, Duration.ofSeconds(15));
             begun = Instant.now();
             source.parvi("export", export).awaitExit(0);
@@ -137,7 +137,7 @@ class RestoreScenario {
             assertThat(copied.unfinished()).as("processes under way").isNotEmpty();
 
             var finished =
-                    Audit.afterConsumers(store, target.startNodeInThisJvm().node("A"));
+                    Audit.afterConsumers(store, target.startNodesInThisJvm(1).node("A"));
 
             return "%d events, and %d more for %d processes under way"
                     .formatted(

@@ -66,8 +66,8 @@ final class Site implements AutoCloseable {
         return owned(TestCluster.start(folder, nodes, options()));
     }
 
-    TestCluster startNodeInThisJvm() {
-        return owned(TestCluster.startInOneJvm(folder, 1, options()));
+    TestCluster startNodesInThisJvm(int nodes) {
+        return owned(TestCluster.startInOneJvm(folder, nodes, options()));
     }
 
     private TestCluster owned(TestCluster cluster) {
