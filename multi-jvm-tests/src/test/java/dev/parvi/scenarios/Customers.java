@@ -87,6 +87,17 @@ final class Customers implements AutoCloseable {
         }
     }
 
+    /** Adds a client that only sets reminders, so that some are pending at any time. */
+    void keepRemindersPending() {
+        clients.add(threads.submit(() -> {
+            while (!isStopped) {
+                send(reminder(numbers.incrementAndGet(), TIMER_SECONDS_MAX));
+                Thread.sleep(PAUSE_MILLIS);
+            }
+            return null;
+        }));
+    }
+
     void alsoUse(List<TestNode> nodes) {
         nodes.forEach(node -> urls.add(node.url()));
     }
@@ -103,7 +114,7 @@ final class Customers implements AutoCloseable {
                 var asked = amount % 10 == 0 ? FUNDS * 100 : amount;
                 send(order("transfer/t" + id, "start", "{'from':'a%d','to':'a%d','amount':%d}", one, other, asked));
             }
-            case 4 -> send(order("reminder/r" + id, "set", "{'text':'ring','seconds':%d}", seconds));
+            case 4 -> send(reminder(id, seconds));
             default -> {
                 var end = Instant.now().plusSeconds(seconds);
                 send(order("auction/u" + id, "open", "{'seller':'a%d','endsAt':'%s'}", one, end));
@@ -114,6 +125,10 @@ final class Customers implements AutoCloseable {
 
     Order deposit(int account, long amount) {
         return order("account/a" + account, "deposit", "{'amount':%d}", amount);
+    }
+
+    private Order reminder(int id, int seconds) {
+        return order("reminder/r" + id, "set", "{'text':'ring','seconds':%d}", seconds);
     }
 
     private Order order(String entity, String method, String body, Object... values) {

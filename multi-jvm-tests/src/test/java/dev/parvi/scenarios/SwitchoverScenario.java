@@ -63,6 +63,7 @@ class SwitchoverScenario {
             var follower = followWithKill(old, next, customers);
             var early = customers.receipts().get(0);
 
+            customers.keepRemindersPending();
             var promotion = next.parvi("promote");
             awaitBegin(promotion, next);
             var frozen = oldNodes.process("B");
