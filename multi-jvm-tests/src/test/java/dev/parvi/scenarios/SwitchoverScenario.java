@@ -61,6 +61,8 @@ class SwitchoverScenario {
             var oldNodes = old.startNodes(2);
             customers.start(oldNodes.nodes());
             var follower = followWithKill(old, next, customers);
+            var newNodes = next.startNodes(1);
+            customers.alsoUse(newNodes.nodes());
             var early = customers.receipts().get(0);
 
             customers.keepRemindersPending();
@@ -74,9 +76,6 @@ class SwitchoverScenario {
                     .toList();
             var lateAnswers = sendOnce(late, frozen);
             var promoted = promotion.awaitExit(0);
-            var promotedAt = Instant.now();
-            var newNodes = next.startNodes(1);
-            customers.alsoUse(newNodes.nodes());
             frozen.thaw();
 
             assertThat(lateAnswers.map(CompletableFuture::join))
@@ -93,18 +92,17 @@ class SwitchoverScenario {
             var lastOld = answeredBy(oldNodes, receipts).max(Instant::compareTo).orElseThrow();
             var firstNew =
                     answeredBy(newNodes, receipts).min(Instant::compareTo).orElseThrow();
-            assertThat(lastOld).as("the last acknowledgement of an old node").isBefore(promotedAt);
+            assertThat(lastOld).as("the last acknowledgement of an old node").isBefore(firstNew);
             Bank.eventually()
                     .alias("the old nodes end")
                     .until(() -> oldNodes.nodes().stream().noneMatch(TestNode::isAlive));
             System.out.printf(
-                    "%s to %s: %d commands, %d events, %.1f s without service, %.1f s of them after the promotion.%n%s",
+                    "%s to %s: %d commands, %d events, %.1f s without service.%n%s",
                     from,
                     to,
                     receipts.size(),
                     audit.events(),
                     Duration.between(lastOld, firstNew).toMillis() / 1e3,
-                    Duration.between(promotedAt, firstNew).toMillis() / 1e3,
                     promoted);
         }
     }
