@@ -173,7 +173,7 @@ final class BackupBench implements Callable<Integer> {
             var begun = System.nanoTime();
             var result = new Restore(target, placeOf(backup), sampling, InstantSource.system()).run(null, false);
             return Measurement.of(name)
-                    .with("events", result.histories().events() + result.changes())
+                    .with("events", result.totals().events())
                     .with("s", (System.nanoTime() - begun) / 1e9)
                     .with("heap MiB", heapMax.get() / (double) (1 << 20));
         }

@@ -51,7 +51,7 @@ final class HistoryReader {
         var last = ExportedEvents.newBuilder().setEnds(true);
         snapshot.ifPresent(present -> last.setSnapshot(stored(present)));
         writeBlock(last);
-        tally.add(CopiedLogs.counted(extent.entity(), new Totals(1, 0, snapshot.isPresent() ? 1 : 0)));
+        tally.add(extent.entity(), new Totals(1, 0, snapshot.isPresent() ? 1 : 0));
     }
 
     /**
@@ -84,7 +84,7 @@ final class HistoryReader {
         addEvents(block.setEntity(extent.entity()).setFirst(first()).setContinues(hasBegun), events);
         hasBegun = true;
         out.accept(ExportBlock.newBuilder().setEvents(block).build());
-        tally.add(CopiedLogs.counted(extent.entity(), new Totals(0, events.size(), 0)));
+        tally.add(extent.entity(), new Totals(0, events.size(), 0));
         events.clear();
     }
 

@@ -66,7 +66,7 @@ public final class Import {
                 StoredCatalog.add(target, header);
                 var cut = storeAll(name, in, size, writer);
                 writer.flush(true);
-                var isEmpty = writer.totals().entities() + writer.changes() == 0;
+                var isEmpty = writer.totals().equals(Totals.NONE);
                 if (!role.isPrimary() && isEmpty && !wanted.isEmpty())
                     RoleChanges.store(
                             target, role, role.role().toBuilder().clearKind().clearSource());

@@ -62,8 +62,8 @@ final class ImportedEntity {
         this.entity = entity;
     }
 
-    /** Stores events from the change feed. Only a purge may leave a gap before them. */
-    void storeChanges(ExportedEvents run) {
+    /** Stores events from the change feed. Only a purge may leave a gap before them. Returns what the target has not had. */
+    Totals storeChanges(ExportedEvents run) {
         readHead(run.toBuilder().setContinues(true).build());
         if (run.getFirst() > head + 1 && !entity.startsWith(CopiedLogs.OWN)) {
             var first = StoredEvents.record(
@@ -72,9 +72,12 @@ final class ImportedEntity {
                 throw new TransferFailure("The copy of " + entity + " lacks the events from revision " + (head + 1)
                         + " to " + (run.getFirst() - 1));
         }
+        var known = Math.max(head, run.getFirst() - 1);
+        var isNew = head == 0;
         store(run);
         if (!isSame) requireSame(reached);
         if (endsWithTombstone(run)) StoreRetries.get(() -> target.deleteSnapshots(entity, SnapshotRange.ALL));
+        return new Totals(isNew ? 1 : 0, Math.max(0, reached - known), 0);
     }
 
     static boolean endsWithTombstone(ExportedEvents block) {

@@ -10,6 +10,9 @@ public interface Progress {
      */
     void on(Totals soFar, double share);
 
+    /** Called with the number of records in Parvi's own logs so far, which are not part of the totals. */
+    default void onOwnRecords(long count) {}
+
     /** Returns an implementation that does nothing. */
     static Progress silent() {
         return (soFar, share) -> {};

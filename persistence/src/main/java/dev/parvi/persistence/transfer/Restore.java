@@ -49,10 +49,9 @@ public final class Restore {
      *
      * @param earliest every command that was acknowledged before this time is restored
      * @param latest none after this time is
-     * @param changes the events since the base, of which its histories may have had some
      * @param deleted the entities that were deleted again
      */
-    public record Result(Instant earliest, Instant latest, Totals histories, long changes, long deleted) {}
+    public record Result(Instant earliest, Instant latest, Totals totals, long deleted) {}
 
     /** Reads all files of a backup and returns their number. Throws {@link TransferFailure} if one is missing or damaged. */
     public static long check(BackupPlace place, Progress progress) {
@@ -86,7 +85,6 @@ public final class Restore {
                     Instant.ofEpochMilli(earliest),
                     Instant.ofEpochMilli(cut.getCut().getLatestMillis()),
                     writer.totals(),
-                    writer.changes(),
                     deleted);
         }
     }
@@ -151,7 +149,7 @@ public final class Restore {
     }
 
     private void report(StoreWriter writer, double share) {
-        progress.on(writer.totals().plus(new Totals(0, writer.changes(), 0)), share);
+        progress.on(writer.totals(), share);
     }
 
     private boolean isSaveDue() {

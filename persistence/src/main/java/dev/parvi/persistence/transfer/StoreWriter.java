@@ -17,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -38,7 +37,6 @@ final class StoreWriter implements AutoCloseable {
     private final String prefix;
     private final boolean isCopy;
     private final Tally tally = new Tally(Progress.silent(), Totals.NONE);
-    private final AtomicLong changes = new AtomicLong();
     private final ProgressWriter progress;
     private final List<ExecutorService> threads;
     private final Semaphore room = new Semaphore(WAITING_BYTES_MAX);
@@ -67,14 +65,9 @@ final class StoreWriter implements AutoCloseable {
         marksContinuations = false;
     }
 
-    /** Returns the entities whose histories were stored. */
+    /** Returns the histories that were stored, and what changes have added to them. */
     Totals totals() {
         return tally.totals();
-    }
-
-    /** Returns the number of events from the change feed, of which the histories may have had some. */
-    long changes() {
-        return changes.get();
     }
 
     /** Returns whether any entity has got events. */
@@ -127,9 +120,7 @@ final class StoreWriter implements AutoCloseable {
     }
 
     private void storeChanges(ExportedEvents run) {
-        entity(run.getEntity()).storeChanges(run);
-        changes.addAndGet(CopiedLogs.counted(run.getEntity(), new Totals(0, run.getEventsCount(), 0))
-                .events());
+        tally.sum(CopiedLogs.counted(run.getEntity(), entity(run.getEntity()).storeChanges(run)));
     }
 
     private ImportedEntity entity(String id) {

@@ -1,13 +1,23 @@
 package dev.parvi.persistence.transfer;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 /** Counts the progress of several threads and reports it. */
 final class Tally {
     private final Progress progress;
+    private final AtomicLong ownRecords = new AtomicLong();
     private Totals totals;
 
     Tally(Progress progress, Totals totals) {
         this.progress = progress;
         this.totals = totals;
+    }
+
+    /** Adds what was read of one log. */
+    void add(String id, Totals more) {
+        var counted = CopiedLogs.counted(id, more);
+        if (counted.events() < more.events()) progress.onOwnRecords(ownRecords.addAndGet(more.events()));
+        add(counted);
     }
 
     void add(Totals more) {

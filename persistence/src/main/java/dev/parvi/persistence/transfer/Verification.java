@@ -91,11 +91,11 @@ public final class Verification {
                 if (next == before) break;
                 toLookUp.forEach(this::lookUp);
                 toLookUp.clear();
-                tally.add(CopiedLogs.counted(extent.entity(), new Totals(0, read, 0)));
+                tally.add(extent.entity(), new Totals(0, read, 0));
                 read = 0;
             }
             var snapshot = StoreRetries.get(() -> store.load(extent.entity(), SnapshotRange.ALL));
-            tally.add(CopiedLogs.counted(extent.entity(), new Totals(1, 0, snapshot.isPresent() ? 1 : 0)));
+            tally.add(extent.entity(), new Totals(1, 0, snapshot.isPresent() ? 1 : 0));
         }
 
         private void readPage() {

@@ -18,6 +18,7 @@ final class ProgressLine implements Progress {
     private final long begun = System.nanoTime();
     private long lastPrinted = begun;
     private int width;
+    private volatile long ownRecords;
 
     ProgressLine(PrintWriter out, String what, boolean isTerminal) {
         this.out = out;
@@ -40,6 +41,11 @@ final class ProgressLine implements Progress {
         out.flush();
     }
 
+    @Override
+    public void onOwnRecords(long count) {
+        ownRecords = count;
+    }
+
     /** Clears the line before the result is printed. */
     synchronized void end() {
         if (width > 0) out.print("\r" + " ".repeat(width) + "\r");
@@ -59,6 +65,7 @@ final class ProgressLine implements Progress {
                 soFar.entities(),
                 soFar.events(),
                 soFar.events() / seconds);
+        if (ownRecords > 0) counts += String.format(Locale.ROOT, "  %,d records of consumers", ownRecords);
         return share < 0 ? counts : counts + "  " + bar(share);
     }
 

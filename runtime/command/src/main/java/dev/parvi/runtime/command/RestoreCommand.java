@@ -64,7 +64,7 @@ final class RestoreCommand extends StoreTask {
 
     static Map<String, Long> counts(Restore.Result result) {
         var counts = new LinkedHashMap<String, Long>();
-        counts.put("events", result.histories().events() + result.changes());
+        counts.put("events", result.totals().events());
         counts.put("earliestMillis", result.earliest().toEpochMilli());
         counts.put("latestMillis", result.latest().toEpochMilli());
         return counts;

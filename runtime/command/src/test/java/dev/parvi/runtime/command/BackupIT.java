@@ -72,10 +72,9 @@ class BackupIT {
         assertThat(parvi("import", backup(), "--store", store("restored/data")))
                 .as(err)
                 .isZero();
-        // The number of events leaves out those that were stored during the export.
-        var imported = out.substring("Imported ".length(), out.indexOf(", "));
+        var imported = out.substring("Imported ".length(), out.indexOf(" in "));
         assertThat(parvi("verify", "--keys", "--store", store("restored/data"))).isZero();
-        assertThat(out).contains("Verified " + imported, ": no damage");
+        assertThat(out).contains("Verified " + imported + ": no damage");
         try (var child = RunningNode.start(restored)) {
             var node = RunningNode.awaitReady(restored, child);
             assertThat(node.get("quiet")).contains("7");
