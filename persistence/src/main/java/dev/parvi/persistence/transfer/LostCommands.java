@@ -173,15 +173,32 @@ public final class LostCommands {
             // The head in a listing may include events that were never stored.
             head = StoreRetries.get(() -> old.head(entity));
             currentHead = StoreRetries.get(() -> current.head(entity));
-            fork = findFork();
+            var isDeletedAgain = isDeletedAgain();
+            fork = isDeletedAgain ? currentHead - 1 : findFork();
             if (fork < purged) listener.onUnreadable(entity, fork + 1, purged, "purged in the old store");
-            var isPurged = fork > 0 && !isDamagedInCurrent(fork) && at(current, fork) == null;
+            var isPurged = !isDeletedAgain && fork > 0 && !isDamagedInCurrent(fork) && at(current, fork) == null;
             unknownTo = isDamagedInCurrent(fork + 1) ? fork + 1 : fork;
             read(old, isPurged ? purged + 1 : Math.max(fork, purged) + 1, head, this::add, damaged -> {
                 end();
                 listener.onUnreadable(entity, damaged.revision(), damaged.revision(), "damaged in the old store");
             });
             end();
+        }
+
+        /** A restore appends a copy of a later tombstone right after the restored events, so their purge leaves no doubt about them. */
+        private boolean isDeletedAgain() {
+            try {
+                var ours = currentHead == 0 ? null : at(current, currentHead);
+                var theirs = at(old, head);
+                if (ours == null || theirs == null) return false;
+                var copy = StoredEvents.record(ours);
+                var original = StoredEvents.record(theirs);
+                return CommandPipeline.isTombstone(copy)
+                        && copy.getGeneration() > original.getGeneration()
+                        && isOneCommand(copy, original);
+            } catch (DamagedRecord damaged) {
+                return false;
+            }
         }
 
         private long findFork() {

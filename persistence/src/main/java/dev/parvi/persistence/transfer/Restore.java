@@ -1,6 +1,7 @@
 package dev.parvi.persistence.transfer;
 
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore;
@@ -16,11 +17,11 @@ import dev.parvi.protobuf.StoreRole;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,13 @@ public final class Restore {
      * @param latest none after this time is
      * @param deleted the entities that were deleted again
      */
-    public record Result(Instant earliest, Instant latest, Totals totals, long deleted) {}
+    public record Result(Instant earliest, Instant latest, Totals totals, List<String> deleted) {}
+
+    /** Throws {@link TransferFailure} if the backup has no cut up to this time, or none at all if it is null. */
+    public static void requireCut(BackupPlace place, @Nullable Instant time) {
+        var files = new BackupFiles(place);
+        var unused = files.cutAt(time == null ? Instant.MAX : time, files.requireRange());
+    }
 
     /** Reads all files of a backup and returns their number. Throws {@link TransferFailure} if one is missing or damaged. */
     public static long check(BackupPlace place, Progress progress) {
@@ -77,7 +84,7 @@ public final class Restore {
         StoredIndexes.invalidate(target);
         try (var writer = new StoreWriter(target, "", true)) {
             if (!role.role().getRestoredCut()) restore(cut, writer);
-            var deleted = undeletes ? 0 : deleteAgain(cut.getNumber() + 1, range.last());
+            var deleted = undeletes ? List.<String>of() : deleteAgain(cut.getNumber() + 1, range.last());
             var earliest = cut.getCut().getEarliestMillis();
             RoleChanges.store(
                     target, role, RoleChanges.primary(role.role(), cut.getCut()).setLostSinceMillis(earliest));
@@ -166,9 +173,9 @@ public final class Restore {
         savedNanos = System.nanoTime();
     }
 
-    /** Repeats the deletions in these files as new events, so that consumers receive them. Returns their number. */
-    private long deleteAgain(long firstFile, long lastFile) {
-        var deleted = new AtomicLong();
+    /** Repeats the deletions in these files as new events, so that consumers receive them. Returns the entities. */
+    private List<String> deleteAgain(long firstFile, long lastFile) {
+        var deleted = new ArrayList<String>();
         try {
             files.forEach(
                     LongStream.rangeClosed(firstFile, lastFile),
@@ -176,14 +183,16 @@ public final class Restore {
                             .flatMap(block -> Stream.concat(
                                     Stream.of(block.getEvents()), block.getChanges().getRunsList().stream()))
                             .filter(ImportedEntity::endsWithTombstone)
-                            .forEach(events -> deleted.addAndGet(delete(events) ? 1 : 0)));
+                            .forEach(events -> {
+                                if (delete(events)) deleted.add(events.getEntity());
+                            }));
         } catch (TransferFailure.Damage damaged) {
             throw new TransferFailure(
                     damaged.sentence()
                             + ". It may have later deletions: repeat the command with --undelete to finish without them",
                     damaged);
         }
-        return deleted.get();
+        return deleted;
     }
 
     private boolean delete(ExportedEvents later) {
@@ -192,9 +201,10 @@ public final class Restore {
         var last = head == 0 ? Optional.<StoredEvent>empty() : StoreRetries.event(target, entity, head);
         if (last.isEmpty() || CommandPipeline.isTombstone(StoredEvents.record(last.get()))) return false;
         var record = later.getEvents(later.getEventsCount() - 1).getRecord();
+        var generation = role.role().getGeneration();
         var tombstone = StoredEvents.require(new StoredEvent(entity, head + 1, "", record)).toBuilder()
-                .clearOutcome()
-                .setGeneration(role.role().getGeneration());
+                .setGeneration(generation);
+        if (tombstone.hasOutcome()) tombstone.getOutcomeBuilder().setRevision(Generations.shown(head + 1, generation));
         var append = new Append(
                 entity, head, UUID.randomUUID().toString(), List.of(StoredEvents.toRecord(tombstone.build())));
         if (!(StoreRetries.get(() -> target.append(append)) instanceof Appended))

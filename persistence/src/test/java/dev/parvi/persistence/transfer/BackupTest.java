@@ -93,7 +93,7 @@ final class BackupTest {
             delete("a/1");
             cut(backup);
 
-            assertThat(restore(target, time).deleted()).isOne();
+            assertThat(restore(target, time).deleted()).containsExactly("a/1");
             var undeleted = Stores.memory();
             new Restore(undeleted, place(), Progress.silent(), () -> now).run(time, true);
 
@@ -103,6 +103,40 @@ final class BackupTest {
             assertThat(tombstone.getGeneration()).isPositive();
             assertThat(undeleted.head("a/1").join()).isEqualTo(3);
         }
+    }
+
+    @Test
+    void the_restored_commands_of_an_entity_that_was_deleted_again_do_not_count_as_lost() {
+        Stores.append(source, "a/1", "w", 3, 10);
+        try (var backup = backup(source)) {
+            cut(backup);
+            var time = now;
+            Stores.append(source, "a/1", "w", 1, 10);
+            source.append(new Append(
+                            "a/1", 4, "w", List.of(StoredEvents.toRecord(Tombstone.getDefaultInstance(), now))))
+                    .join();
+            cut(backup);
+            restore(target, time);
+        }
+        target.deleteTo("a/1", 3).join();
+        var role = RoleChanges.read(target);
+        RoleChanges.store(target, role, role.role().toBuilder().clearLostSinceMillis());
+        var found = new ArrayList<String>();
+
+        new LostCommands(new LostCommands.Pair(source, target), "", Progress.silent(), new LostCommands.Listener() {
+                    @Override
+                    public void onCommand(LostCommands.Missing command) {
+                        found.add(command.revision() + " " + command.status());
+                    }
+
+                    @Override
+                    public void onUnreadable(String entity, long first, long last, String why) {
+                        found.add(why);
+                    }
+                })
+                .run();
+
+        assertThat(found).containsExactly("4 LOST", "5 REPEATED");
     }
 
     @Test

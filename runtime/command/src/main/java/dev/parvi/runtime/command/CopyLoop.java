@@ -46,8 +46,9 @@ final class CopyLoop {
             } catch (TransferFailure | UnusableStore failed) {
                 if (Thread.currentThread().isInterrupted()) return;
                 if (!hasAdvanced || isOnce || failed instanceof ContinuousCopy.Conflict) throw failed;
-                onFailure(NodeSettings.sentence(failed.getMessage()));
+                // A promotion makes a standby's next write fail a moment before it interrupts this thread.
                 pause(FAILURE_PAUSE);
+                if (!Thread.currentThread().isInterrupted()) onFailure(NodeSettings.sentence(failed.getMessage()));
             }
         }
     }

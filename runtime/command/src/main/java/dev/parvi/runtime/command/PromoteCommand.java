@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "With --force, the store becomes the primary as it is, and starts a new generation. Use it if the",
-            "old primary is lost, after the database's own restore, to open a sealed store, or to serve what an",
+            "old primary is lost, after the database's own restore, or to serve what an",
             "interrupted import has stored. No node may run on it. Repeat the command if it is interrupted.",
             "",
             "Examples:",
@@ -44,6 +44,9 @@ final class PromoteCommand extends StoreTask {
 
     @Option(names = "--force", description = "Do not wait for the old primary. Its last commands may be lost.")
     private boolean isForced;
+
+    @Option(names = "--unseal", description = "With --force: open a sealed store, whose successor is lost.")
+    private boolean unseals;
 
     @Option(
             names = "--from",
@@ -60,13 +63,14 @@ final class PromoteCommand extends StoreTask {
         var known = Failures.await(StoredRole.read(store));
         var promotion = new Promotion(store, progress, InstantSource.system());
         var source = from != null ? from : known.role().getSource();
+        var successor = Seal.successorOf(store);
+        if (!successor.isEmpty() && !(isForced && unseals))
+            throw new TransferFailure("The store is sealed, and its data has moved to " + successor
+                    + ". Only if that one is lost, use --force --unseal");
         if (isForced) force(store, promotion, known.isStandby() ? source : "");
         else if (known.isStandby()) switchOver(store, promotion, source);
-        else if (known.isPrimary() && Seal.successorOf(store).isEmpty())
-            out().println("The store is a primary already.");
-        else
-            throw new TransferFailure("The store is " + (known.isPrimary() ? "sealed" : "not completely restored")
-                    + "; see parvi promote --help");
+        else if (known.isPrimary()) out().println("The store is a primary already.");
+        else throw new TransferFailure("The store is not completely restored; see parvi promote --help");
         return StartFailure.Exit.OK.code();
     }
 

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import com.typesafe.config.Config;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.transfer.Restore;
 import dev.parvi.runtime.config.StartFailure;
@@ -43,16 +44,28 @@ final class RestoreCommand extends StoreTask {
     }
 
     @Override
+    void check(Config config) {
+        var time = backup.time();
+        try (var place = backup.open(config)) {
+            Restore.requireCut(place, time);
+        }
+    }
+
+    @Override
     int run(EventStore store, ProgressLine progress) {
         var time = backup.time();
         try (var place = backup.open(config());
                 var alone = StoreOptions.orSentence(() -> SoleWriter.of(store))) {
             var result = new Restore(store, place, progress, InstantSource.system()).run(time, undeletes);
             var counts = counts(result);
-            counts.put("deletedAgain", result.deleted());
-            var again = result.deleted() == 0
+            var deleted = result.deleted();
+            counts.put("deletedAgain", (long) deleted.size());
+            progress.end();
+            deleted.forEach(entity -> err().println("Deleted again: " + entity));
+            err().flush();
+            var again = deleted.isEmpty()
                     ? ""
-                    : ", and deleted " + counted(result.deleted(), "entity", "entities") + " again";
+                    : ", and deleted " + counted(deleted.size(), "entity", "entities") + " again";
             report(out(), "Restored " + moment(result) + again + ",", counts, progress);
             return StartFailure.Exit.OK.code();
         }

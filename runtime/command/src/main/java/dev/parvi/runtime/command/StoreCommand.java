@@ -87,7 +87,7 @@ final class StoreCommand {
             footer = {
                 "",
                 "Use it after a forced promotion or a restore, as soon as the old store can be reached. Its data can",
-                "still be read. parvi promote --force opens it again."
+                "still be read. parvi promote --force --unseal opens it again."
             })
     static final class SealCommand extends StoreTask {
         SealCommand() {

@@ -46,6 +46,9 @@ abstract class StoreTask implements Callable<Integer> {
         return false;
     }
 
+    /** Called before the store is opened, so that a mistake creates none. */
+    void check(Config config) {}
+
     /** Called after the store has been closed. */
     void onClosed() {}
 
@@ -55,8 +58,11 @@ abstract class StoreTask implements Callable<Integer> {
         var config = config();
         if (!createsStore()) StoreOptions.requireExisting(config);
         var progress = new ProgressLine(spec.commandLine().getErr(), participle, LogSetup.isTerminal());
-        try (var store = StoreOptions.open(config)) {
-            return run(store, progress);
+        try {
+            check(config);
+            try (var store = StoreOptions.open(config)) {
+                return run(store, progress);
+            }
         } catch (TransferFailure failure) {
             progress.end();
             var exit = failure instanceof TransferFailure.Damage ? StartFailure.Exit.DAMAGE : StartFailure.Exit.MACHINE;

@@ -119,6 +119,30 @@ class BackupIT {
     }
 
     @Test
+    void a_mistaken_restore_creates_no_store_and_a_mistaken_promotion_opens_no_seal() {
+        var backups = folder.resolve("backups").toString();
+        assertThat(parvi("restore", "--from", backups, "--store", store("new"))).isEqualTo(3);
+        assertThat(err).contains("There is no backup in");
+        assertThat(parvi("restore", "--from", backups, "--at", "2027-01-05T10:41", "--store", store("new")))
+                .isEqualTo(2);
+        assertThat(err).contains("--at must be a time with its zone");
+        assertThat(folder.resolve("new")).doesNotExist();
+
+        assertThat(parvi("store", "migrate", "--store", store("data"))).isZero();
+        assertThat(parvi("store", "seal", "--store", store("data"))).isZero();
+        assertThat(parvi("promote", "--force", "--store", store("data"))).isEqualTo(3);
+        assertThat(err).contains("is sealed", "--unseal");
+        assertThat(parvi("promote", "--force", "--unseal", "--store", store("data")))
+                .as(err)
+                .isZero();
+        assertThat(parvi("backup", "--once", "--to", backups, "--store", store("data")))
+                .as(err)
+                .isZero();
+        assertThat(parvi("backup", "verify", "--from", backups)).as(err).isZero();
+        assertThat(out).startsWith("Verified 1 file.");
+    }
+
+    @Test
     void reading_does_not_create_a_missing_store() {
         for (var command : new String[] {"export x", "verify", "history counter/a"}) {
             var arguments = (command + " --store " + store("nowhere")).split(" ");
