@@ -28,6 +28,11 @@ import java.util.stream.LongStream;
 final class Feed {
     private static final int ENTITIES_MAX = 100;
     private static final int PARALLEL = 4;
+    private static final int PARALLEL_MAX = 32;
+
+    /** A larger page reads more entities at once. One backup must keep up with all writers. */
+    private static final int EVENTS_A_READ = 150;
+
     private static final int READS_MAX = 200;
     private static final long PAUSE_MILLIS = 100;
 
@@ -162,7 +167,9 @@ final class Feed {
             return CompletableFuture.completedFuture(null);
         }
         var together = new ArrayList<Part>();
-        while (!parts.isEmpty() && together.size() < PARALLEL) together.add(parts.remove());
+        while (!parts.isEmpty()
+                && together.size() < Math.max(PARALLEL, Math.min(PARALLEL_MAX, page.max / EVENTS_A_READ)))
+            together.add(parts.remove());
         var chunks = together.stream()
                 .map(part -> entityReader.readChunk(part, page.room()))
                 .toList();
