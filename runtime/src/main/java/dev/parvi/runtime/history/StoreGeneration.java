@@ -4,7 +4,6 @@ import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
 import dev.parvi.protobuf.StoreRole;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -70,10 +69,8 @@ public final class StoreGeneration {
         };
     }
 
-    /** Returns the generation for the events of an entity that has recovered. */
+    /** Returns the generation for the events of an entity that has recovered. Blocks only with another journal plugin, which does not await it. */
     public long known() {
-        return Objects.requireNonNull(kept, "the generation is not read yet")
-                .join()
-                .getGeneration();
+        return role().join().getGeneration();
     }
 }
