@@ -1,18 +1,23 @@
 package dev.parvi.persistence.s3;
 
 import dev.parvi.persistence.transfer.TransferFailure;
+import dev.parvi.tasks.Daemons;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -31,6 +36,7 @@ final class S3Connection implements AutoCloseable {
     private final DefaultCredentialsProvider credentials =
             DefaultCredentialsProvider.builder().build();
     private final S3Client client;
+    private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("parvi-s3"));
 
     S3Connection(S3Location location, S3Settings settings) {
         this.location = location;
@@ -77,13 +83,37 @@ final class S3Connection implements AutoCloseable {
         }
     }
 
-    /** The message of a failure is only the reason: callers add the location and what they were doing. */
+    /**
+     * The message of a failure is only the reason: callers add the location and what they were doing.
+     *
+     * <p>The request has a thread of its own, because the SDK's time limit may not free it: the JDK reads the rest of a closed response under a lock
+     * that the SDK needs.
+     */
     <T> T call(Function<S3Client, T> request) throws IOException {
+        var result = threads.submit(() -> send(request));
         try {
-            return request.apply(client);
-        } catch (AbortedException interrupted) {
+            return result.get(settings.timeout().toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException late) {
+            throw timedOut(late);
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the thread was interrupted");
+        } catch (ExecutionException failure) {
+            if (failure.getCause() instanceof IOException known) throw known;
+            if (failure.getCause() instanceof RuntimeException unexpected) throw unexpected;
+            throw new IllegalStateException(failure.getCause());
+        } finally {
+            result.cancel(true);
+        }
+    }
+
+    private IOException timedOut(Exception cause) {
+        return new IOException(settings.server() + " did not answer within " + S3Settings.TIMEOUT, cause);
+    }
+
+    private <T> T send(Function<S3Client, T> request) throws IOException {
+        try {
+            return request.apply(client);
         } catch (S3Exception answer) {
             throw new IOException(reason(answer), answer);
         } catch (MissingCredentials none) {
@@ -91,7 +121,7 @@ final class S3Connection implements AutoCloseable {
                     "there are no credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, an AWS profile, or a role of the pod or machine",
                     none.getCause());
         } catch (ApiCallTimeoutException late) {
-            throw new IOException(settings.server() + " did not answer within " + S3Settings.TIMEOUT, late);
+            throw timedOut(late);
         } catch (SdkException | UncheckedIOException failure) {
             Throwable root = failure;
             while (root.getCause() != null) root = root.getCause();
@@ -118,6 +148,7 @@ final class S3Connection implements AutoCloseable {
 
     @Override
     public void close() {
+        threads.shutdownNow();
         client.close();
         credentials.close();
     }

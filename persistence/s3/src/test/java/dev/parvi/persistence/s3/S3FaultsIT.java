@@ -193,16 +193,19 @@ class S3FaultsIT {
 
     @Test
     void a_download_that_trickles_ends() {
-        serve(exchange -> {
-            exchange.sendResponseHeaders(200, 100_000);
-            for (var sent = 0; sent < 1000; sent++) {
-                exchange.getResponseBody().write(0);
-                exchange.getResponseBody().flush();
-                LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
-            }
-        });
+        serve(exchange -> trickle(exchange, () -> {}));
         try (var place = open("timeout = 2s")) {
             assertThatIOException().isThrownBy(() -> place.read(1)).withMessageEndingWith(S3Settings.TIMEOUT);
+        }
+    }
+
+    @Test
+    void an_interrupt_ends_a_download() {
+        var caller = Thread.currentThread();
+        serve(exchange -> trickle(exchange, caller::interrupt));
+        try (var place = open("timeout = 1h")) {
+            assertThatThrownBy(() -> place.read(1)).isInstanceOf(InterruptedIOException.class);
+            assertThat(Thread.interrupted()).isTrue();
         }
     }
 
@@ -281,6 +284,17 @@ class S3FaultsIT {
                                 Objects.requireNonNull(objects.get(path)).getFirst("x-amz-meta-upload"));
         }
         answer(exchange, status, "");
+    }
+
+    /** Sends ten spaces a second, until the client has left. */
+    private static void trickle(HttpExchange exchange, Runnable afterOneSecond) throws IOException {
+        exchange.sendResponseHeaders(200, 100_000);
+        for (var sent = 0; sent < 1000; sent++) {
+            if (sent == 10) afterOneSecond.run();
+            exchange.getResponseBody().write(' ');
+            exchange.getResponseBody().flush();
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        }
     }
 
     private static void list(HttpExchange exchange, long from, long last) throws IOException {
