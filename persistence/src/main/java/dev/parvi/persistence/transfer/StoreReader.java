@@ -33,6 +33,7 @@ final class StoreReader implements AutoCloseable {
     private static final int PAGE = 500;
     private static final int FEED_PAGE = 5_000;
     private static final int ROUNDS_MAX = 3;
+    private static final int SNAPSHOT_EVERY = 500;
 
     /** The start of a record with an event of Parvi. */
     private static final ByteString OWN_EVENT = JournalRecord.newBuilder()
@@ -200,16 +201,18 @@ final class StoreReader implements AutoCloseable {
         for (var run : runs) {
             var first = run.get(0);
             var block = ExportedEvents.newBuilder().setEntity(first.entity()).setFirst(first.revision());
-            if (!first.record().startsWith(OWN_EVENT)) addSnapshot(block, first.revision() + run.size() - 1);
+            var before = first.revision() - 1;
+            var last = before + run.size();
+            // Other persistent actors delete the events before a snapshot, possibly before the feed has shown them.
+            if (!first.record().startsWith(OWN_EVENT)) addSnapshot(block, before, last);
+            else if (before / SNAPSHOT_EVERY != last / SNAPSHOT_EVERY) addSnapshot(block, 0, last);
             changes.addRuns(HistoryReader.addEvents(block, run));
         }
         return changes.build();
     }
 
-    /** Other persistent actors delete the events before a snapshot, possibly before the feed has shown them. */
-    private void addSnapshot(ExportedEvents.Builder run, long last) {
-        var range =
-                new SnapshotRange(run.getFirst() - 1, last, SnapshotRange.ALL.timeMin(), SnapshotRange.ALL.timeMax());
+    private void addSnapshot(ExportedEvents.Builder run, long first, long last) {
+        var range = new SnapshotRange(first, last, SnapshotRange.ALL.timeMin(), SnapshotRange.ALL.timeMax());
         StoreRetries.get(() -> store.load(run.getEntity(), range))
                 .map(HistoryReader::stored)
                 .ifPresent(run::setSnapshot);

@@ -3,10 +3,12 @@ package dev.parvi.persistence.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Empty;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ForeignRecord;
@@ -290,6 +292,27 @@ final class BackupTest {
         new Restore(target, place(), Progress.silent(), () -> now).run(times.get(2), true);
 
         assertThat(target.head("a/1").join()).isEqualTo(3);
+    }
+
+    @Test
+    void a_standby_gets_snapshots_of_growing_histories_and_loses_them_with_their_entity() {
+        Standby.begin(source, target, "memory:", "");
+        follow();
+        var event = StoredEvents.toRecord(Empty.getDefaultInstance(), now);
+        for (var head = 0; head < 600; head += 100)
+            source.append(new Append("a/1", head, "w", Collections.nCopies(100, event)))
+                    .join();
+        Stores.save(source, "a/1", 600, "w");
+        follow();
+
+        assertThat(target.load("a/1", SnapshotRange.ALL).join())
+                .map(Snapshot::revision)
+                .contains(600L);
+
+        delete("a/1");
+        follow();
+
+        assertThat(target.load("a/1", SnapshotRange.ALL).join()).isEmpty();
     }
 
     @Test
