@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
             SecurityBench.class,
             GrowthBench.class,
             BackupBench.class,
+            ClusterBench.class,
             PeersBench.class
         },
         description = "Measures a local node with wrk, compared to an echo route.")

@@ -2,6 +2,7 @@ package dev.parvi.bench.peers;
 
 import dev.parvi.testkit.ProcessNode;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A node with the sample entities. */
@@ -9,10 +10,11 @@ final class ParviPeer {
     private ParviPeer() {}
 
     static Peer start(Processes processes) throws IOException {
-        return start(processes, "parvi", List.of());
+        return start(processes, "parvi", 1, List.of());
     }
 
-    static Peer startOnPostgres(Processes processes) throws IOException {
+    /** All requests go to one of the nodes. */
+    static Peer startOnPostgres(Processes processes, int nodes) throws IOException {
         var server = PostgresPeer.startServer(processes);
         var settings = List.of(
                 "--store",
@@ -21,12 +23,14 @@ final class ParviPeer {
                 "parvi.persistence.postgres.password-file=" + server.passwordFile(),
                 "--set",
                 "parvi.persistence.auto-migrate=on");
-        return start(processes, "parvi-postgres", settings);
+        return start(processes, "parvi-postgres-" + nodes, nodes, settings);
     }
 
-    private static Peer start(Processes processes, String folder, List<String> settings) throws IOException {
-        var node = ProcessNode.start(Processes.JVM, processes.folder(folder), settings);
-        processes.onClose(node::kill);
-        return Peer.at(node.url());
+    private static Peer start(Processes processes, String folder, int count, List<String> settings) throws IOException {
+        var nodes = new ArrayList<ProcessNode>();
+        for (var n = 0; n < count; n++) nodes.add(ProcessNode.start(Processes.JVM, processes.folder(folder), settings));
+        nodes.forEach(node -> processes.onClose(node::kill));
+        nodes.forEach(ProcessNode::awaitReady);
+        return Peer.at(nodes.get(0).url());
     }
 }

@@ -13,7 +13,13 @@ import java.util.stream.Stream;
 /** The products that are compared. */
 public enum Product {
     PARVI("Parvi", "", () -> "", ParviPeer::start),
-    PARVI_POSTGRES("Parvi on PostgreSQL", "", PostgresServer::missing, ParviPeer::startOnPostgres),
+    PARVI_POSTGRES(
+            "Parvi on PostgreSQL", "", PostgresServer::missing, processes -> ParviPeer.startOnPostgres(processes, 1)),
+    PARVI_CLUSTER(
+            "Three nodes on PostgreSQL",
+            "",
+            PostgresServer::missing,
+            processes -> ParviPeer.startOnPostgres(processes, 3)),
     POSTGRES("PostgreSQL", "", PostgresServer::missing, PostgresPeer::start),
     REDIS(
             "Redis",

@@ -1,0 +1,148 @@
+package dev.parvi.bench;
+
+import dev.parvi.bench.WrkRun.Kind;
+import dev.parvi.testkit.TestNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Measures what a cluster adds: its first minute, its cost at rest, and processes whose steps cross nodes. */
+@Command(
+        name = "cluster",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Measures the first minute of new nodes, the time of a transfer, and the cost of idle nodes.")
+final class ClusterBench implements Callable<Integer> {
+    private static final Duration STEP = Duration.ofSeconds(5);
+    private static final Duration REST = Duration.ofSeconds(30);
+    private static final Duration TRANSFER_MAX = Duration.ofMinutes(2);
+    private static final Pattern TIME = Pattern.compile("\"time\":\"([^\"]+)\"");
+    private static final int CONNECTIONS = 64;
+    private static final int KEYS = 10_000;
+
+    @Option(names = "--nodes", defaultValue = "3", description = "The number of nodes (default: ${DEFAULT-VALUE}).")
+    private int count;
+
+    @Option(
+            names = "--store",
+            defaultValue = "postgres",
+            description = "postgres or cassandra, which start a server, or a URL (default: ${DEFAULT-VALUE}).")
+    private String store = "";
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "90",
+            description = "Seconds of load from the start (default: ${DEFAULT-VALUE}).")
+    private int seconds;
+
+    @Option(
+            names = "--transfers",
+            defaultValue = "200",
+            description = "Transfers, one after the other (default: ${DEFAULT-VALUE}).")
+    private int transfers;
+
+    @Option(names = "--json", paramLabel = "FILE", description = "Write the results to this file as JSON.")
+    private @Nullable Path json;
+
+    private final Report report = new Report();
+    private final List<MeasuredNode> nodes = new ArrayList<>();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (!WrkRun.isInstalled()) {
+            System.err.println("The benchmark needs wrk: apt-get install wrk");
+            return 1;
+        }
+        var folder = Files.createTempDirectory("parvi-bench");
+        try (var server = StartedStore.of(store, folder)) {
+            try {
+                for (var n = 0; n < count; n++)
+                    nodes.add(MeasuredNode.start(folder.resolve("nodes"), server.settings()));
+                nodes.forEach(MeasuredNode::awaitReady);
+                load(new WrkRun(folder), nodes.get(0).url());
+                if (transfers > 0) transfer(nodes.get(0));
+                rest();
+            } finally {
+                nodes.forEach(MeasuredNode::close);
+            }
+            if (json != null) Files.writeString(json, report.toJson());
+            return 0;
+        } finally {
+            Bench.delete(folder);
+        }
+    }
+
+    private void load(WrkRun load, String url) {
+        for (var at = 0L; at < seconds; at += STEP.toSeconds()) {
+            var before = processorTime();
+            var result = load.run(url, Kind.COMMAND.request(), CONNECTIONS, KEYS, "k", STEP, Kind.COMMAND.keyHeaders());
+            var turn = new Turn(result, processorTime().minus(before));
+            print(Turn.medians("commands from second " + at, List.of(turn)).with("failed", result.failures()));
+        }
+    }
+
+    /** Measures from the first event of a transfer to its last, which are three steps apart. The first half only warms up. */
+    private void transfer(MeasuredNode node) throws IOException, InterruptedException {
+        var millis = new ArrayList<Long>();
+        for (var n = 0; n < transfers; n++) {
+            node.timed("POST", "/account/from" + n + "/deposit", "{\"amount\":1}");
+            node.timed(
+                    "POST",
+                    "/transfer/t" + n + "/start",
+                    "{\"from\":\"from" + n + "\",\"to\":\"to" + n + "\",\"amount\":1}");
+            var times = TIME.matcher(awaitEnd(node.url() + "/transfer/t" + n + "/events"))
+                    .results()
+                    .map(time -> Instant.parse(time.group(1)))
+                    .toList();
+            if (n >= transfers / 2)
+                millis.add(Duration.between(times.get(0), times.get(times.size() - 1))
+                        .toMillis());
+        }
+        Collections.sort(millis);
+        print(Measurement.of("a transfer from start to end")
+                .with("p50 ms", millis.get(millis.size() / 2))
+                .with("worst ms", millis.get(millis.size() - 1)));
+    }
+
+    private static String awaitEnd(String url) throws IOException, InterruptedException {
+        var endNanos = System.nanoTime() + TRANSFER_MAX.toNanos();
+        while (true) {
+            Thread.sleep(50);
+            var events = TestNode.send("GET", url, "").body();
+            if (events.contains("STATUS_COMPLETED")) return events;
+            if (System.nanoTime() - endNanos > 0)
+                throw new IllegalStateException("the transfer has not ended: " + events);
+        }
+    }
+
+    private void rest() throws InterruptedException {
+        Thread.sleep(REST.toMillis());
+        var servers = ProcessHandle.current().children().toList();
+        var all = ProcessorTime.withDescendants(servers);
+        var own = processorTime();
+        Thread.sleep(REST.toMillis());
+        own = processorTime().minus(own);
+        all = ProcessorTime.withDescendants(servers).minus(all);
+        print(Measurement.of("idle, share of a core")
+                .with("nodes %", 100.0 * own.toMillis() / REST.toMillis())
+                .with("store %", 100.0 * all.minus(own).toMillis() / REST.toMillis()));
+    }
+
+    private Duration processorTime() {
+        return nodes.stream().map(MeasuredNode::processorTime).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    private void print(Measurement measurement) {
+        System.out.println(report.add(measurement));
+    }
+}
