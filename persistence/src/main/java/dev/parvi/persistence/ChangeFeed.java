@@ -23,6 +23,11 @@ public interface ChangeFeed {
     /** Returns a cursor from which the feed contains every event that is acknowledged from now on. */
     CompletableFuture<String> feedEnd();
 
+    /** Returns whether the feed usually contains an event as soon as it is acknowledged. */
+    default boolean isFeedPrompt() {
+        return true;
+    }
+
     /**
      * Completes when the feed has every event that was stored before this call. {@link #feedEnd} is after these events from then on.
      *

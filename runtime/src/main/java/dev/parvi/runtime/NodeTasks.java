@@ -111,13 +111,18 @@ final class NodeTasks {
                 client,
                 StoreOwnership.name(node.settings(), directory),
                 generation.role().join());
-        var journal = EventStoreExtension.of(node.system());
         Supplier<CompletableFuture<Void>> stopConsumers = consumers.isEmpty()
                 ? () -> CompletableFuture.completedFuture(null)
-                : Consumers.start(cluster, consumers, journal, client, code.entities(), idBytesMax)::stop;
+                : start(consumers, client, code, idBytesMax)::stop;
         shutdown.stopFirst(() -> connectors.stop(stopConsumers.get()));
         // They must also stop after a crash of the actor system, and before their instances are closed.
         termination.thenRun(() -> connectors.stop(stopConsumers.get()).join());
+    }
+
+    private Consumers start(List<EventConsumer<?>> consumers, ClientWithLists client, ServedCode code, int idBytesMax) {
+        var started = Consumers.start(node.system(), consumers, client, code.entities(), idBytesMax);
+        node.entities().onStored(started::onStored);
+        return started;
     }
 
     /** Does nothing if the node has no backup. */

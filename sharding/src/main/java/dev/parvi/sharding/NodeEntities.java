@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ActorRef;
@@ -40,6 +41,7 @@ final class NodeEntities {
     private final ConcurrentHashMap<String, Set<String>> shards = new ConcurrentHashMap<>();
     private final LongAdder recovered = new LongAdder();
     private final LongAdder unstored = new LongAdder();
+    private volatile BiConsumer<String, String> onStored = (type, entity) -> {};
 
     NodeEntities(
             ShardingSettings settings,
@@ -137,6 +139,14 @@ final class NodeEntities {
     void onRecovered(String type, long nanos) {
         recovered.increment();
         metrics(type).onRecovered(nanos);
+    }
+
+    void listen(BiConsumer<String, String> listener) {
+        onStored = listener;
+    }
+
+    void onStored(String type, String entity) {
+        onStored.accept(type, entity);
     }
 
     /** Records that a write of the entity failed or was refused. */

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -146,6 +147,11 @@ public final class ShardedEntities implements EntityClient {
     /** Returns the stored state of an entity in the memory of this node, whether the node still owns it or not. */
     public Optional<CommandPipeline.Version<?, ?>> inMemory(EntityCommand query) {
         return Optional.ofNullable(node.live().find(query.entity())).map(LiveEntity::stored);
+    }
+
+    /** Passes the type and the name of an entity of this node to the listener, for each event that is stored from now on. It must be quick. */
+    public void onStored(BiConsumer<String, String> listener) {
+        node.listen(listener);
     }
 
     /** Returns the threads for code of entities, which may block. */

@@ -28,6 +28,11 @@ public interface DeliveryStore extends Logs {
     /** Returns a cursor from which the feed contains every event that is acknowledged from now on. */
     CompletableFuture<String> feedEnd();
 
+    /** Returns whether the feed usually contains an event as soon as it is acknowledged. */
+    default boolean isFeedPrompt() {
+        return true;
+    }
+
     Schedule schedule();
 
     /** Appends an event to the log of the owner, and then changes its timers. Returns false, and changes nothing, if the append is fenced. */

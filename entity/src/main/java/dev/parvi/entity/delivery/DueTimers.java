@@ -120,6 +120,10 @@ final class DueTimers {
         feedEndAt = Math.max(feedEndAt, begun.uptime() - delayMillis);
     }
 
+    boolean hasDue() {
+        return !due.isEmpty();
+    }
+
     private boolean isChanging(Timer timer) {
         return Name.isIn(changing.keySet(), timer);
     }

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Worker {
     private static final int PAGE = 500;
-    private static final Duration IDLE_PAUSE = Duration.ofMillis(100);
     private static final Duration FAILURE_PAUSE = Duration.ofSeconds(2);
 
     /** A delivery that takes longer no longer delays the events of other entities. */
@@ -71,6 +70,9 @@ public final class Worker {
 
     private record Pause(long until, Consumer<Tick> then) implements Step {}
 
+    /** At the end of the feed. */
+    private record Idle(long since, Run run) implements Step {}
+
     private record Request<T>(CompletableFuture<T> result, BiConsumer<T, Tick> then) implements Step {
         void finish(Tick now) {
             then.accept(result.join(), now);
@@ -113,12 +115,21 @@ public final class Worker {
         } else if (step instanceof Pause pause) {
             if (pause.until > now.uptime() && !isStopping) return pause.until;
             pause.then.accept(now);
+        } else if (step instanceof Idle idle) {
+            var until = idle.run.nextRead(idle.since);
+            if (until > now.uptime() && !isStopping) return until;
+            idle.run.check(now);
         } else if (step instanceof Deliveries deliveries) {
             var isWaiting = run != null && (isStopping ? run.lanes.isRunning() : run.lanes.isBusy());
             if (deliveries.until > now.uptime() && isWaiting) return deliveries.until;
             deliveries.then.accept(now);
         }
         return now.uptime();
+    }
+
+    /** Takes the news that an event for this worker was stored. Call {@link #advance} afterwards. */
+    public void hint(Tick now) {
+        if (run != null) run.polling.onHint(now);
     }
 
     /** Ends the worker after the events that it is delivering. Call {@link #advance} until {@link #hasEnded}. */
@@ -182,6 +193,7 @@ public final class Worker {
         private final TransactionalConsumer.Session session;
         private final Lanes lanes;
         private final DueTimers timers;
+        private final Polling polling;
         private final Positions positions = new Positions(host.store());
         private final String type = consumer.type().name();
         private List<Schedule.Change> changes = new ArrayList<>();
@@ -199,6 +211,7 @@ public final class Worker {
             storedAt = now.uptime();
             checkedAt = now.uptime();
             lanes = new Lanes(host, session.consumer(), stored, outdated, this::onTimers, now);
+            polling = new Polling(host.store().isFeedPrompt() && !(consumer instanceof Purger), now);
             timers = new DueTimers(host, consumer.name(), log, lanes, now);
             host.observer().onHeld(lanes.heldCount());
         }
@@ -213,13 +226,15 @@ public final class Worker {
                 step = new Deliveries(now.after(SLOW), this::end);
                 return;
             }
+            polling.onReading(now);
             var wasFull = isFull;
             isFull = stored.getSerializedSize() > POSITION_BYTES_MAX;
             if (isFull && !wasFull)
                 host.observer()
                         .warn("holds " + lanes.size()
                                 + " entities, and reads no more events until some of them succeed or are skipped");
-            if (isFull || lanes.readyCount() >= PAGE) finishPage(true, now);
+            if (isFull || lanes.readyCount() >= PAGE)
+                finishPage(later -> step = new Pause(later.uptime() + Polling.USUAL_MILLIS, this::check), 0, now);
             else await(page(now), Consumer::accept);
         }
 
@@ -252,19 +267,28 @@ public final class Worker {
 
         private void onPage(DeliveryStore.Page page, Tick begun, Tick now) {
             lanes.offer(page, now);
+            polling.onPage(page, now);
             cursor = page.next();
             if (page.isLast()) timers.onFeedEnd(begun, page.delayMillis());
             if (page.isLast() && page.delayMillis() == 0) session.onFeedEnd();
-            step = new Deliveries(now.after(SLOW), later -> finishPage(page.isLast(), later));
+            Consumer<Tick> next =
+                    later -> step = page.isLast() ? new Idle(later.uptime(), this) : new Pause(0, this::check);
+            // Hints make pages small, and must not multiply the writes of the position.
+            var ageMin = page.isLast() && host.getsAllHints() ? Polling.USUAL_MILLIS : 0;
+            step = new Deliveries(now.after(SLOW), later -> finishPage(next, ageMin, later));
         }
 
-        private void finishPage(boolean isIdle, Tick now) {
+        private long nextRead(long since) {
+            return polling.nextRead(since, host.getsAllHints() && lanes.size() == 0 && !timers.hasDue());
+        }
+
+        /** @param ageMinMillis a position that is younger is not replaced yet */
+        private void finishPage(Consumer<Tick> next, long ageMinMillis, Tick now) {
             var age = now.uptime() - storedAt;
             var isDue = lanes.hasChanged()
-                    ? age >= stored.getSerializedSize() / POSITION_BYTES_PER_MILLI
+                    ? age >= Math.max(ageMinMillis, stored.getSerializedSize() / POSITION_BYTES_PER_MILLI)
                             || lanes.size() > stored.getHeldCount() + PAGE
                     : age >= STORED_EVERY.toMillis() && !cursor.equals(stored.getCursor());
-            Consumer<Tick> next = later -> step = new Pause(isIdle ? later.after(IDLE_PAUSE) : 0, this::check);
             if (isDue || !changes.isEmpty()) store(now, next);
             else next.accept(now);
         }

@@ -42,6 +42,11 @@ public interface WorkerHost {
     /** Returns the number of events that the worker may deliver at a time, at least 2. */
     int deliveriesMax();
 
+    /** Returns whether {@link Worker#hint} is usually called for the events of all nodes. */
+    default boolean getsAllHints() {
+        return false;
+    }
+
     /** Runs code that may block, such as that of a consumer, outside of {@link Worker#advance}. The result interrupts it. */
     Runnable run(Runnable code);
 

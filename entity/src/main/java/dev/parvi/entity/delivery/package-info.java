@@ -7,6 +7,8 @@
  * {@code Lane} of its entity. A lane runs one {@code Delivery} at a time, which calls the consumer with a {@link
  * dev.parvi.entity.delivery.DeliveryContext} and sends its commands. After the page, the worker stores the changes of timers, and then its position.
  *
+ * <p><b>Hints</b> tell a worker that an event was stored. They only change when it reads the feed ({@code Polling}).
+ *
  * <p><b>Failures.</b> A lane exists exactly while its entity has undelivered events. The position lists the lanes, so the cursor can pass an event that
  * fails or is slow. Such a lane reads its later events from the history of the entity.
  *

@@ -139,6 +139,11 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     }
 
     @Override
+    public boolean isFeedPrompt() {
+        return store.isFeedPrompt();
+    }
+
+    @Override
     public Schedule schedule() {
         return store.timers();
     }

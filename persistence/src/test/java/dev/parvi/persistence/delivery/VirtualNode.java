@@ -59,6 +59,7 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
 
     EntityClient receiver = command -> CompletableFuture.completedFuture(ask(command));
     long clockErrorMillis;
+    boolean getsAllHints;
 
     private final DeliveryStore faulty;
     private final List<Worker> workers = new ArrayList<>();
@@ -165,6 +166,17 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     VirtualNode add(String id, long amount) {
         ask(LedgerCommands.command(id, "Add", amount, ""));
         return this;
+    }
+
+    /** Tells the worker of an entity that it has stored an event. */
+    VirtualNode hint(String id) {
+        workers.get(store.workerOf("ledger/" + id)).hint(new Tick(now().toEpochMilli(), uptime));
+        return this;
+    }
+
+    @Override
+    public boolean getsAllHints() {
+        return getsAllHints;
     }
 
     long total(String id) {

@@ -13,6 +13,7 @@ import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -40,17 +43,24 @@ public final class Consumers {
 
     private final Cluster cluster;
     private final WorkerThread.Shared shared;
-    private final Map<String, WorkerThread> running = new HashMap<>();
+    private final Map<String, WorkerThread> running = new ConcurrentHashMap<>();
 
     /** The number of workers on this node, by consumer. */
     private final Map<String, Integer> workersHere = new ConcurrentHashMap<>();
 
+    /** The consumers that every member runs. A member that does not run one sends no hints for it. */
+    private final Set<String> onAllNodes = ConcurrentHashMap.newKeySet();
+
+    private final Hints hints;
     private final PeriodicTask assigning;
     private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
-    private Consumers(Cluster cluster, WorkerThread.Shared shared) {
-        this.cluster = cluster;
+    private Consumers(ActorSystem system, WorkerThread.Shared shared) {
+        this.cluster = Cluster.get(system);
         this.shared = shared;
+        var types = new HashMap<String, String>();
+        shared.consumers().forEach(each -> types.put(each.name(), each.type().name()));
+        this.hints = new Hints(system, types, shared.store()::workerOf, this::onHint);
         this.assigning = PeriodicTask.every(ASSIGNED_EVERY, "consumer-assignment", this::assign);
     }
 
@@ -94,52 +104,65 @@ public final class Consumers {
      * @param idBytesMax the limit for the ids in commands
      */
     public static Consumers start(
-            Cluster cluster,
+            ActorSystem system,
             List<EventConsumer<?>> consumers,
-            EventStoreExtension journal,
             EntityClient client,
             List<Entity<?, ?>> entities,
             int idBytesMax) {
         var byType = new HashMap<String, Entity<?, ?>>();
         entities.forEach(entity -> byType.put(entity.type().name(), entity));
         var threads = Executors.newCachedThreadPool(Daemons.numbered("parvi-consumer"));
+        var journal = EventStoreExtension.of(system);
         var store = new StoreAdapter(journal.store());
         return new Consumers(
-                cluster,
+                system,
                 new WorkerThread.Shared(store, journal.snapshots(), client, byType, consumers, idBytesMax, threads));
+    }
+
+    /** Tells the workers of an entity of this node, wherever they run, that it has stored an event. Thread-safe and quick. */
+    public void onStored(String type, String entity) {
+        hints.onStored(type, entity);
+    }
+
+    private void onHint(String worker) {
+        var here = running.get(worker);
+        if (here != null) here.hint();
     }
 
     private synchronized void assign() {
         running.values().removeIf(WorkerThread::hasEnded);
         var self = cluster.selfMember().uniqueAddress().toString();
+        var members = new ArrayList<Member>();
+        for (var member : cluster.state().getMembers()) if (SERVING.contains(member.status())) members.add(member);
         for (var consumer : shared.consumers()) {
-            var nodes = nodes(role(consumer.name()));
-            var here = IntStream.range(0, DeliveryStore.WORKERS)
-                    .filter(number -> Assignment.nodeOf(consumer.name() + "/" + number, nodes)
-                            .equals(Optional.of(self)))
-                    .boxed()
+            var nodes = new HashMap<String, Address>();
+            for (var member : members)
+                if (member.hasRole(role(consumer.name())))
+                    nodes.put(member.uniqueAddress().toString(), member.address());
+            if (nodes.size() == members.size()) onAllNodes.add(consumer.name());
+            else onAllNodes.remove(consumer.name());
+            var owners = IntStream.range(0, DeliveryStore.WORKERS)
+                    .mapToObj(number -> Assignment.nodeOf(Hints.nameOf(consumer.name(), number), nodes.keySet())
+                            .orElse(""))
                     .toList();
-            workersHere.put(consumer.name(), Math.max(1, here.size()));
+            workersHere.put(consumer.name(), Math.max(1, Collections.frequency(owners, self)));
             for (var n = 0; n < DeliveryStore.WORKERS; n++) {
                 var number = n;
-                var worker = consumer.name() + "/" + n;
-                if (here.contains(n)) running.computeIfAbsent(worker, name -> begin(consumer, number));
+                var worker = Hints.nameOf(consumer.name(), n);
+                Optional.ofNullable(nodes.get(owners.get(n))).ifPresent(node -> hints.route(worker, node));
+                if (owners.get(n).equals(self)) running.computeIfAbsent(worker, name -> begin(consumer, number));
                 else Optional.ofNullable(running.remove(worker)).ifPresent(WorkerThread::stop);
             }
         }
     }
 
-    private List<String> nodes(String role) {
-        var nodes = new ArrayList<String>();
-        for (Member member : cluster.state().getMembers())
-            if (member.hasRole(role) && SERVING.contains(member.status()))
-                nodes.add(member.uniqueAddress().toString());
-        return nodes;
-    }
-
     private WorkerThread begin(EventConsumer<?> consumer, int number) {
         var worker = new WorkerThread(
-                shared, consumer, number, () -> DELIVERIES_MAX / workersHere.getOrDefault(consumer.name(), 1));
+                shared,
+                consumer,
+                number,
+                () -> DELIVERIES_MAX / workersHere.getOrDefault(consumer.name(), 1),
+                () -> onAllNodes.contains(consumer.name()));
         ended = CompletableFuture.allOf(ended, CompletableFuture.runAsync(worker, shared.threads()));
         return worker;
     }
@@ -150,6 +173,7 @@ public final class Consumers {
      */
     public synchronized CompletableFuture<Void> stop() {
         assigning.close();
+        hints.close();
         running.values().forEach(WorkerThread::stop);
         running.clear();
         return ended.copy().orTimeout(END_MAX.toMillis(), TimeUnit.MILLISECONDS).handle((done, late) -> {

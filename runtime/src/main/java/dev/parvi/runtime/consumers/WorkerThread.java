@@ -18,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,8 @@ final class WorkerThread implements WorkerHost, Runnable {
     private final Shared shared;
     private final EventConsumer<?> consumer;
     private final IntSupplier deliveriesMax;
+    private final BooleanSupplier getsAllHints;
+    private final AtomicBoolean isHinted = new AtomicBoolean();
     private final WorkerLog observer;
     private final Worker worker;
     private final Semaphore wakeUps = new Semaphore(0);
@@ -47,7 +51,13 @@ final class WorkerThread implements WorkerHost, Runnable {
             int idBytesMax,
             ExecutorService threads) {}
 
-    WorkerThread(Shared shared, EventConsumer<?> consumer, int number, IntSupplier deliveriesMax) {
+    WorkerThread(
+            Shared shared,
+            EventConsumer<?> consumer,
+            int number,
+            IntSupplier deliveriesMax,
+            BooleanSupplier getsAllHints) {
+        this.getsAllHints = getsAllHints;
         this.shared = shared;
         this.consumer = consumer;
         this.deliveriesMax = deliveriesMax;
@@ -59,6 +69,10 @@ final class WorkerThread implements WorkerHost, Runnable {
     void stop() {
         isStopped = true;
         wake();
+    }
+
+    void hint() {
+        if (!isHinted.getAndSet(true)) wake();
     }
 
     @Override
@@ -86,6 +100,7 @@ final class WorkerThread implements WorkerHost, Runnable {
     /** The worker handles exceptions itself, but leaves errors to its host. */
     private long advance(Tick now) {
         try {
+            if (isHinted.getAndSet(false)) worker.hint(now);
             return worker.advance(now);
         } catch (RuntimeException | Error failure) {
             return worker.restart(failure, now);
@@ -128,6 +143,11 @@ final class WorkerThread implements WorkerHost, Runnable {
     @Override
     public int deliveriesMax() {
         return deliveriesMax.getAsInt();
+    }
+
+    @Override
+    public boolean getsAllHints() {
+        return getsAllHints.getAsBoolean();
     }
 
     @Override

@@ -202,7 +202,7 @@ final class Cluster {
             for (var worker : workers)
                 if (worker.number() == workerOf(entity)
                         && worker.consumer().type().name().equals(type)
-                        && (!(worker.consumer() instanceof Purger) || checks.isDeleted(entity))) worker.alert();
+                        && (!(worker.consumer() instanceof Purger) || checks.isDeleted(entity))) worker.hint();
         });
     }
 

@@ -34,6 +34,7 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     private final EventConsumer<?> consumer;
     private final int number;
     private final int deliveriesMax;
+    private final int hintsPercent;
     private final Worker worker;
     private long activeAt;
     private boolean isWoken;
@@ -48,6 +49,7 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
         this.consumer = consumer;
         this.number = number;
         this.deliveriesMax = loop.oneOf(2, 16);
+        this.hintsPercent = loop.oneOf(0, 50, 100);
         this.worker = new Worker(
                 consumer instanceof Purger ? consumer : ObservedConsumer.of(consumer, node, cluster), number, this);
         loop.trace(() -> this + " starts");
@@ -57,6 +59,17 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     void alert() {
         activeAt = loop.now();
         wake();
+    }
+
+    /** Hints get lost, and may be late or repeated. */
+    void hint() {
+        if (hintsPercent > 0 && loop.chance(hintsPercent)) worker.hint(new Tick(node.millis(), loop.now()));
+        alert();
+    }
+
+    @Override
+    public boolean getsAllHints() {
+        return hintsPercent > 0;
     }
 
     void stop() {

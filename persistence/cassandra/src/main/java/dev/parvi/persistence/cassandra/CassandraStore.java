@@ -205,6 +205,11 @@ final class CassandraStore implements EventStore {
     }
 
     @Override
+    public boolean isFeedPrompt() {
+        return false;
+    }
+
+    @Override
     public CompletableFuture<Void> awaitFeed() {
         return reading(feed::awaitStored);
     }

@@ -1,0 +1,53 @@
+package dev.parvi.entity.delivery;
+
+/** Decides when a worker that has reached the end of the feed reads it again. Hints only make that sooner, so they may be lost or repeated. */
+final class Polling {
+    static final long USUAL_MILLIS = 100;
+    private static final long QUIET_MILLIS = 1_000;
+
+    /** A feed that is delayed advances only while it is read. */
+    private static final long ACTIVE_MILLIS = DeliveryStore.FEED_DELAY_MAX.toMillis() * 3 / 2;
+
+    private final boolean isPrompt;
+    private long activeAt;
+    private long readAt;
+    private boolean isHinted;
+
+    /** The time of the first hint since the last event, or -1. Such an event may be behind a transaction that is still open. */
+    private long missedAt = -1;
+
+    /** @param isPrompt whether a hint is a reason to read at once */
+    Polling(boolean isPrompt, Tick now) {
+        this.isPrompt = isPrompt;
+        this.activeAt = now.uptime();
+    }
+
+    void onHint(Tick now) {
+        activeAt = now.uptime();
+        isHinted = isPrompt;
+    }
+
+    void onReading(Tick now) {
+        if (isHinted && missedAt < 0) missedAt = now.uptime();
+        isHinted = false;
+    }
+
+    void onPage(DeliveryStore.Page page, Tick now) {
+        var hasEvents = !page.events().isEmpty() || !page.damaged().isEmpty();
+        if (hasEvents || page.delayMillis() > 0) activeAt = now.uptime();
+        if (hasEvents || now.uptime() - missedAt > USUAL_MILLIS) missedAt = -1;
+        readAt = now.uptime();
+    }
+
+    /**
+     * Returns the uptime of the next read.
+     *
+     * @param since when the worker had finished its last page
+     * @param mayRest whether nothing waits for the feed, and all nodes send hints
+     */
+    long nextRead(long since, boolean mayRest) {
+        if (isHinted) return since;
+        if (missedAt >= 0) return since + Math.max(2, readAt - missedAt);
+        return since + (mayRest && since - activeAt >= ACTIVE_MILLIS ? QUIET_MILLIS : USUAL_MILLIS);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.parvi.runtime.consumers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.cluster.Cluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the way of hints within a node and between two. */
+class HintsTest {
+    private static final Map<String, String> TYPES = Map.of("mail", "order", "stock", "order", "audit", "account");
+
+    private final List<ActorSystem> systems = new ArrayList<>();
+    private final List<String> here = new CopyOnWriteArrayList<>();
+    private final List<String> there = new CopyOnWriteArrayList<>();
+
+    @AfterEach
+    void stop() {
+        systems.forEach(ActorSystem::terminate);
+        systems.forEach(
+                system -> system.getWhenTerminated().toCompletableFuture().join());
+    }
+
+    @Test
+    void each_worker_of_the_entity_gets_a_hint_on_its_node() {
+        try (var sender = start(here);
+                var receiver = start(there)) {
+            sender.route("mail/2", addressOf(0));
+            sender.route("stock/2", addressOf(1));
+            sender.route("stock/1", addressOf(1));
+            sender.route("audit/2", addressOf(1));
+
+            sender.onStored("order", "order/2");
+            receiver.onStored("product", "product/2");
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> !here.isEmpty() && !there.isEmpty());
+            assertThat(here).containsExactly("mail/2");
+            assertThat(there).containsExactly("stock/2");
+        }
+    }
+
+    @Test
+    void many_events_share_a_hint_and_one_follows_the_last() {
+        try (var hints = start(here)) {
+            hints.route("audit/0", addressOf(0));
+            var events = 1_000_000;
+            for (var n = 0; n < events; n++) hints.onStored("account", "account/0");
+            var before = here.size();
+            hints.onStored("account", "account/0");
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> here.size() > before);
+            assertThat(here).hasSizeLessThan(events / 100);
+        }
+    }
+
+    private Hints start(List<String> received) {
+        var system = ActorSystem.create("hints", ConfigFactory.parseString("""
+                pekko.actor.provider = cluster
+                pekko.cluster.jmx.enabled = off
+                pekko.loglevel = ERROR
+                pekko.remote.artery { canonical { hostname = "127.0.0.1", port = 0 }, bind.bind-timeout = 1m }
+                """).withFallback(ConfigFactory.load()));
+        systems.add(system);
+        return new Hints(system, TYPES, entity -> entity.charAt(entity.length() - 1) - '0', received::add);
+    }
+
+    private Address addressOf(int node) {
+        return Cluster.get(systems.get(node)).selfAddress();
+    }
+}
