@@ -1,27 +1,18 @@
 package dev.parvi.persistence.transfer;
 
-import com.google.protobuf.ByteString;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.FeedPage;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
-import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredRole;
-import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportCheckpoint;
 import dev.parvi.protobuf.ExportCut;
 import dev.parvi.protobuf.ExportHeader;
-import dev.parvi.protobuf.ExportedChanges;
 import dev.parvi.protobuf.ExportedEvent;
 import dev.parvi.protobuf.ExportedEvents;
-import dev.parvi.protobuf.JournalRecord;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +24,6 @@ final class StoreReader implements AutoCloseable {
     private static final int PAGE = 500;
     private static final int FEED_PAGE = 5_000;
     private static final int ROUNDS_MAX = 3;
-    private static final int SNAPSHOT_EVERY = 500;
-
-    /** The start of a record with an event of Parvi. */
-    private static final ByteString OWN_EVENT = JournalRecord.newBuilder()
-            .setEvent(EventRecord.getDefaultInstance())
-            .build()
-            .toByteString()
-            .substring(0, 1);
 
     private final EventStore store;
     private final String prefix;
@@ -49,6 +32,7 @@ final class StoreReader implements AutoCloseable {
     private final InstantSource clock;
     private final WorkerPool workers = new WorkerPool("parvi-copy");
     private ProgressReader progress;
+    private ChangeBlocks changes;
     private @Nullable ExportHeader catalog;
     private volatile ExportCheckpoint checkpoint;
 
@@ -71,6 +55,7 @@ final class StoreReader implements AutoCloseable {
         this.clock = clock;
         this.checkpoint = from;
         this.progress = new ProgressReader(store, out);
+        this.changes = new ChangeBlocks(store, out);
     }
 
     /** Returns the checkpoint of a new copy. Its feed begins before its listing, so that nothing falls between them. */
@@ -98,6 +83,7 @@ final class StoreReader implements AutoCloseable {
     void listAgain() {
         checkpoint = checkpoint.toBuilder().setListingsLeft(1).clearCursor().build();
         progress = new ProgressReader(store, out);
+        changes = new ChangeBlocks(store, out);
         catalog = null;
     }
 
@@ -163,7 +149,7 @@ final class StoreReader implements AutoCloseable {
                     .toList();
             var next = at.toBuilder().setFeedCursor(page.next());
             if (!events.isEmpty()) {
-                out.accept(ExportBlock.newBuilder().setChanges(runsOf(events)).build());
+                changes.write(events);
                 var last = events.get(events.size() - 1);
                 next.setWitness(ExportedEvents.newBuilder()
                         .setEntity(last.entity())
@@ -183,39 +169,6 @@ final class StoreReader implements AutoCloseable {
                 ? found.get().writer().equals(witness.getEvents(0).getWriter())
                 : StoreRetries.get(() -> store.head(witness.getEntity())) >= witness.getFirst();
         if (!isThere) throw new LostCursor(at.getFeedCursor(), "the store was restored to an earlier state");
-    }
-
-    private ExportedChanges runsOf(List<StoredEvent> events) {
-        var runs = new ArrayList<List<StoredEvent>>();
-        var open = new HashMap<String, List<StoredEvent>>();
-        for (var event : events) {
-            var run = open.get(event.entity());
-            if (run == null || run.get(run.size() - 1).revision() + 1 != event.revision()) {
-                run = new ArrayList<>(1);
-                runs.add(run);
-                open.put(event.entity(), run);
-            }
-            run.add(event);
-        }
-        var changes = ExportedChanges.newBuilder();
-        for (var run : runs) {
-            var first = run.get(0);
-            var block = ExportedEvents.newBuilder().setEntity(first.entity()).setFirst(first.revision());
-            var before = first.revision() - 1;
-            var last = before + run.size();
-            // Other persistent actors delete the events before a snapshot, possibly before the feed has shown them.
-            if (!first.record().startsWith(OWN_EVENT)) addSnapshot(block, before, last);
-            else if (before / SNAPSHOT_EVERY != last / SNAPSHOT_EVERY) addSnapshot(block, 0, last);
-            changes.addRuns(HistoryReader.addEvents(block, run));
-        }
-        return changes.build();
-    }
-
-    private void addSnapshot(ExportedEvents.Builder run, long first, long last) {
-        var range = new SnapshotRange(first, last, SnapshotRange.ALL.timeMin(), SnapshotRange.ALL.timeMax());
-        StoreRetries.get(() -> store.load(run.getEntity(), range))
-                .map(HistoryReader::stored)
-                .ifPresent(run::setSnapshot);
     }
 
     @Override
