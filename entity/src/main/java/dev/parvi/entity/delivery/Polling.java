@@ -12,6 +12,7 @@ final class Polling {
     private long activeAt;
     private long readAt;
     private boolean isHinted;
+    private boolean hasHadHint;
 
     /** The time of the first hint since the last event, or -1. Such an event may be behind a transaction that is still open. */
     private long missedAt = -1;
@@ -25,6 +26,12 @@ final class Polling {
     void onHint(Tick now) {
         activeAt = now.uptime();
         isHinted = isPrompt;
+        hasHadHint = isPrompt;
+    }
+
+    /** Returns whether a hint has ever made a read sooner. */
+    boolean hasHadHint() {
+        return hasHadHint;
     }
 
     void onReading(Tick now) {

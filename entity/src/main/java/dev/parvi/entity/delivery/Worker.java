@@ -274,12 +274,13 @@ public final class Worker {
             Consumer<Tick> next =
                     later -> step = page.isLast() ? new Idle(later.uptime(), this) : new Pause(0, this::check);
             // Hints make pages small, and must not multiply the writes of the position.
-            var ageMin = page.isLast() && host.getsAllHints() ? Polling.USUAL_MILLIS : 0;
+            var ageMin = page.isLast() && polling.hasHadHint() ? Polling.USUAL_MILLIS : 0;
             step = new Deliveries(now.after(SLOW), later -> finishPage(next, ageMin, later));
         }
 
         private long nextRead(long since) {
-            return polling.nextRead(since, host.getsAllHints() && lanes.size() == 0 && !timers.hasDue());
+            var hasWork = lanes.size() > 0 || lanes.hasChanged() || !changes.isEmpty() || timers.hasDue();
+            return polling.nextRead(since, host.getsAllHints() && !hasWork);
         }
 
         /** @param ageMinMillis a position that is younger is not replaced yet */
@@ -289,7 +290,7 @@ public final class Worker {
                     ? age >= Math.max(ageMinMillis, stored.getSerializedSize() / POSITION_BYTES_PER_MILLI)
                             || lanes.size() > stored.getHeldCount() + PAGE
                     : age >= STORED_EVERY.toMillis() && !cursor.equals(stored.getCursor());
-            if (isDue || !changes.isEmpty()) store(now, next);
+            if (isDue || (!changes.isEmpty() && age >= ageMinMillis)) store(now, next);
             else next.accept(now);
         }
 

@@ -62,6 +62,7 @@ class HintTest {
 
     @Test
     void hints_do_not_add_writes_of_the_position() {
+        node.getsAllHints = false;
         node.start().pass(1);
         var log = new PositionLog(node.store, VirtualNode.CONSUMER, node.store.workerOf("ledger/s1")).name();
         var before = node.store.head(log).join();
