@@ -11,7 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** The settings under {@code parvi.persistence.cassandra}. {@code reference.conf} describes them. */
+/**
+ * The settings under {@code parvi.persistence.cassandra}. {@code reference.conf} describes them.
+ *
+ * @param liveEntitiesMax the entities of one type that a node keeps in memory. The store owns as many
+ */
 record CassandraSettings(
         String datacenter,
         String keyspace,
@@ -30,8 +34,13 @@ record CassandraSettings(
         long feedEpochsKept,
         int readers,
         int breakerFailures,
-        Duration breakerPause) {
+        Duration breakerPause,
+        int liveEntitiesMax) {
     private static final String PATH = "parvi.persistence.cassandra";
+    private static final String LIVE_ENTITIES = "parvi.sharding.live-entities-max";
+
+    /** For programs without the sharding module. */
+    private static final int LIVE_ENTITIES_USUAL = 100_000;
 
     CassandraSettings {
         require(keyspace.matches("[a-zA-Z]\\w{0,47}"), "keyspace", "must be a word of at most 48 letters and digits");
@@ -75,7 +84,18 @@ record CassandraSettings(
                 read(config, "feed-epochs-kept", Config::getLong),
                 read(config, "readers", Config::getInt),
                 read(config, "breaker.failures", Config::getInt),
-                read(config, "breaker.pause", Config::getDuration));
+                read(config, "breaker.pause", Config::getDuration),
+                liveEntitiesMax(config));
+    }
+
+    private static int liveEntitiesMax(Config config) {
+        try {
+            var max = config.hasPath(LIVE_ENTITIES) ? config.getInt(LIVE_ENTITIES) : LIVE_ENTITIES_USUAL;
+            if (max < 1) throw new IllegalArgumentException(LIVE_ENTITIES + " must be at least 1");
+            return max;
+        } catch (ConfigException wrong) {
+            throw new IllegalArgumentException(LIVE_ENTITIES + ": " + wrong.getMessage(), wrong);
+        }
     }
 
     /** The replicas that agree on appends. */

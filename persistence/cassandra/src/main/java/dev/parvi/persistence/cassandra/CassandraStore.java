@@ -59,8 +59,8 @@ final class CassandraStore implements EventStore {
         this.readers = Executors.newFixedThreadPool(settings.readers(), Daemons.numbered("parvi-store-reader"));
         this.timer = Executors.newSingleThreadScheduledExecutor(Daemons.named("parvi-store-timer"));
         this.requests = new Requests(session, settings);
-        this.partitions = new Partitions(requests, cql);
-        var fences = new Fences(requests, cql, clocks, timer);
+        this.partitions = new Partitions(requests, cql, settings.liveEntitiesMax());
+        var fences = new Fences(requests, cql, clocks, timer, settings.liveEntitiesMax());
         this.snapshots = new Snapshots(name, requests, cql, partitions, common.verifySnapshots(), readers);
         var epochs = new Epochs(requests, feedCql, clocks, timer);
         var announcements = new Announcements(requests, feedCql, epochs, settings);
@@ -73,7 +73,7 @@ final class CassandraStore implements EventStore {
         this.feed = new Feed(requests, feedCql, epochs, walk, entityReader, settings);
         var appends = new CassandraAppends(
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings, permit);
-        var versions = new ListVersions(requests, listCql, conditionalWrites, histories);
+        var versions = new ListVersions(requests, listCql, conditionalWrites, histories, settings.liveEntitiesMax());
         this.lists = new Lists(requests, listCql, appends, versions, clocks.millis(), permit);
         this.writes = new AppendQueue(lists::execute, common, settings, counters);
         this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos(), permit, new TimerSweep(timer));

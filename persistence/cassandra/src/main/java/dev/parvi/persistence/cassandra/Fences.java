@@ -2,7 +2,6 @@ package dev.parvi.persistence.cassandra;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
-import dev.parvi.entity.util.BoundedMaps;
 import dev.parvi.persistence.cassandra.Clocks.Moment;
 import dev.parvi.persistence.cassandra.Requests.SingleFlight;
 import dev.parvi.tasks.BackgroundTask;
@@ -40,7 +39,6 @@ final class Fences {
     /** The interval of periodic checks. They keep the entities of a store that does not append. */
     private static final Duration CHECK_INTERVAL = GAP_MAX.dividedBy(4);
 
-    private static final int ENTITIES_MAX = 65_536;
     /** If another store takes over more entities between two checks, the owner gives up all its entities. */
     private static final int NAMES_MAX = 512;
 
@@ -52,14 +50,16 @@ final class Fences {
     private final SingleFlight<Void> check;
     private final Map<UUID, Fence> raised = new ConcurrentHashMap<>();
     private final Map<UUID, Long> found = new HashMap<>();
-    private final Map<String, Hold> holds = BoundedMaps.lastUsed(ENTITIES_MAX);
+    private final RecentEntities<Hold> holds;
 
     private Moment lastCheck;
 
     /**
      * @param timer starts the periodic checks
+     * @param entitiesMax of each type
      */
-    Fences(Requests requests, Cql cql, Clocks clocks, ScheduledExecutorService timer) {
+    Fences(Requests requests, Cql cql, Clocks clocks, ScheduledExecutorService timer, int entitiesMax) {
+        this.holds = new RecentEntities<>(entitiesMax);
         this.requests = requests;
         this.cql = cql;
         this.clocks = clocks;
@@ -134,7 +134,7 @@ final class Fences {
     }
 
     private synchronized void endCheck(Moment begun) {
-        if (!lastCheck.isWithin(GAP_MAX, clocks.now()) && !holds.isEmpty()) {
+        if (!lastCheck.isWithin(GAP_MAX, clocks.now()) && holds.size() > 0) {
             LOG.info("no check for fences in {}: {} entities are taken over again", GAP_MAX, holds.size());
             holds.clear();
         }

@@ -1,7 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
 import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.entity.util.BoundedMaps;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
@@ -9,7 +8,6 @@ import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.cassandra.ListCql.Version;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,17 +21,18 @@ import org.jspecify.annotations.Nullable;
  * for. A replaced version therefore remains, without its entries, until the next one is replaced too.
  */
 final class ListVersions {
-    private static final int ENTITIES_MAX = 65_536;
-
     private final Requests requests;
     private final ListCql cql;
     private final ConditionalWrites conditionalWrites;
     private final Histories histories;
 
     /** Saves the read of an event for the entities to which this store appends. */
-    private final Map<String, Acknowledged> acknowledged = BoundedMaps.lastUsed(ENTITIES_MAX);
+    private final RecentEntities<Acknowledged> acknowledged;
 
-    ListVersions(Requests requests, ListCql cql, ConditionalWrites conditionalWrites, Histories histories) {
+    /** @param entitiesMax of each type */
+    ListVersions(
+            Requests requests, ListCql cql, ConditionalWrites conditionalWrites, Histories histories, int entitiesMax) {
+        this.acknowledged = new RecentEntities<>(entitiesMax);
         this.requests = requests;
         this.cql = cql;
         this.conditionalWrites = conditionalWrites;

@@ -1,7 +1,5 @@
 package dev.parvi.persistence.cassandra;
 
-import dev.parvi.entity.util.BoundedMaps;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -10,13 +8,13 @@ import org.jspecify.annotations.Nullable;
  * used entities to save reads. A cached tail may be outdated, so correctness never depends on it.
  */
 final class Partitions {
-    private static final int ENTITIES_MAX = 65_536;
-
     private final Cql cql;
     private final Requests requests;
-    private final Map<String, PartitionState> tails = BoundedMaps.lastUsed(ENTITIES_MAX);
+    private final RecentEntities<PartitionState> tails;
 
-    Partitions(Requests requests, Cql cql) {
+    /** @param entitiesMax of each type */
+    Partitions(Requests requests, Cql cql, int entitiesMax) {
+        this.tails = new RecentEntities<>(entitiesMax);
         this.cql = cql;
         this.requests = requests;
     }
@@ -62,7 +60,8 @@ final class Partitions {
 
     /** Caches the tail, unless a newer one is cached: responses can overtake each other. */
     synchronized void remember(String entity, PartitionState tail) {
-        tails.merge(entity, tail, (known, found) -> known.isNewerThan(found) ? known : found);
+        var known = tails.get(entity);
+        if (known == null || !known.isNewerThan(tail)) tails.put(entity, tail);
     }
 
     synchronized void forget(String entity) {

@@ -41,7 +41,8 @@ final class CassandraSettingsTest {
                         604_800,
                         2,
                         10,
-                        Duration.ofMillis(500)));
+                        Duration.ofMillis(500),
+                        100_000));
     }
 
     @Test
@@ -83,7 +84,8 @@ final class CassandraSettingsTest {
                         100,
                         11,
                         12,
-                        Duration.ofMillis(13)));
+                        Duration.ofMillis(13),
+                        100_000));
     }
 
     @ParameterizedTest

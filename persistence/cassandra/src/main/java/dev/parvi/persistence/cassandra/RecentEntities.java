@@ -1,0 +1,53 @@
+package dev.parvi.persistence.cassandra;
+
+import dev.parvi.entity.util.BoundedMaps;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a value for the entities that were used last, as many of each type as a node keeps in memory. The logs about entities, such as {@code
+ * .outcomes/TYPE/ID} and {@code .steps/CONSUMER/TYPE/ID}, count as types of their own. Not thread-safe.
+ */
+final class RecentEntities<V> {
+    /** Other persistent actors may have any ids. Further types share one limit, so that the memory is bounded. */
+    private static final int TYPES_MAX = 1_000;
+
+    private final int sizeMax;
+    private final Map<String, Map<String, V>> byType = new HashMap<>();
+
+    /** @param sizeMax for each type */
+    RecentEntities(int sizeMax) {
+        this.sizeMax = sizeMax;
+    }
+
+    @Nullable
+    V get(String entity) {
+        return ofType(entity).get(entity);
+    }
+
+    void put(String entity, V value) {
+        ofType(entity).put(entity, value);
+    }
+
+    void remove(String entity) {
+        ofType(entity).remove(entity);
+    }
+
+    int size() {
+        return byType.values().stream().mapToInt(Map::size).sum();
+    }
+
+    void clear() {
+        byType.clear();
+    }
+
+    private Map<String, V> ofType(String entity) {
+        var end = entity.indexOf('/') + 1;
+        var type = entity.substring(0, entity.startsWith(".") ? entity.indexOf('/', end) + 1 : end);
+        var known = byType.get(type);
+        return known != null
+                ? known
+                : byType.computeIfAbsent(byType.size() < TYPES_MAX ? type : "", first -> BoundedMaps.lastUsed(sizeMax));
+    }
+}
