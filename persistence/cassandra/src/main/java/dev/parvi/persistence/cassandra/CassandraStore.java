@@ -110,7 +110,9 @@ final class CassandraStore implements EventStore {
             var timerCql = new TimerCql(session, keyspace, settings.scope());
             var listCql = new ListCql(session, keyspace, settings.scope());
             var name = "Cassandra, keyspace " + keyspace;
-            return new CassandraStore(name, session, cql, feedCql, timerCql, listCql, common, settings, clocks);
+            var store = new CassandraStore(name, session, cql, feedCql, timerCql, listCql, common, settings, clocks);
+            new PartitionSizes(session, keyspace).watch(store.timer);
+            return store;
         } catch (DriverException failure) {
             session.close();
             throw unusable(failure);
