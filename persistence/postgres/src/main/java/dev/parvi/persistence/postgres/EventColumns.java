@@ -5,6 +5,7 @@ import dev.parvi.persistence.RecordChecksum;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,5 +65,13 @@ final class EventColumns {
         statement.setArray(first + 3, connection.createArrayOf("bytea", records.toArray(new byte[0][])));
         statement.setArray(first + 4, connection.createArrayOf("int8", checksums.toArray(Long[]::new)));
         statement.setArray(first + 5, connection.createArrayOf("int8", keyHashes.toArray(new Long[0])));
+    }
+
+    /** Sets the writer, the record, the checksum and the key's hash of the first event as parameters, from the number {@code first} on. */
+    void bindFirst(PreparedStatement statement, int first) throws SQLException {
+        statement.setString(first, writers.get(0));
+        statement.setBytes(first + 1, records.get(0));
+        statement.setLong(first + 2, checksums.get(0));
+        statement.setObject(first + 3, keyHashes.get(0), Types.BIGINT);
     }
 }
