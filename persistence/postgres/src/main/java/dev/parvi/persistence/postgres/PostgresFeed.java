@@ -33,6 +33,10 @@ final class PostgresFeed {
     /** The maximum number of events that one page examines, so that a reader with a narrow filter does not block others. */
     static final int ROWS_MAX = 10_000;
 
+    /** Without its own name, the first column would replace {@code xact} in the order, and the server would sort all events. */
+    static final String FIND_LAST =
+            "SELECT xact::text::bigint AS label, position FROM event ORDER BY xact DESC, position DESC LIMIT 1";
+
     private static final int FETCH_SIZE = 100;
     private static final int SLICE_BYTE = Long.BYTES - 1;
 
@@ -44,7 +48,6 @@ final class PostgresFeed {
     private final PreparedStatement findRows;
     private final PreparedStatement findTypes;
     private final PreparedStatement findLast;
-    private final PreparedStatement findBeyond;
     private final PreparedStatement findNumbered;
     private final PreparedStatement findLocking;
     /** The server's identifier, set after the check that the labels belong to its transactions. */
@@ -74,9 +77,7 @@ final class PostgresFeed {
                 + " FROM (SELECT entity, xact::text::bigint AS label FROM event WHERE xact >= ?::xid8 AND xact < ?::xid8"
                 + " ORDER BY xact, position LIMIT " + (FeedTail.EVENTS_MAX + 1) + ") AS event,"
                 + " LATERAL (SELECT id FROM entity WHERE number = event.entity OFFSET 0) AS entity GROUP BY 1");
-        findLast = connection.prepareStatement(
-                "SELECT xact::text::bigint FROM event ORDER BY xact DESC, position DESC LIMIT 1");
-        findBeyond = connection.prepareStatement("SELECT EXISTS (SELECT FROM event WHERE xact >= ?::xid8)");
+        findLast = connection.prepareStatement(FIND_LAST);
         findNumbered = connection.prepareStatement("SELECT virtualtransaction, transactionid::text::bigint"
                 + " FROM pg_locks WHERE locktype = 'transactionid' AND mode = 'ExclusiveLock' AND granted");
         findLocking = connection.prepareStatement("SELECT virtualtransaction FROM pg_locks WHERE locktype = 'relation'"
@@ -114,14 +115,14 @@ final class PostgresFeed {
     String end() throws SQLException {
         requireOwnLabels();
         var unrelated = unrelated();
-        var end = reads.inTransaction(() -> Math.min(horizon(Position.START, unrelated), lastLabel() + 1));
+        var end = reads.inTransaction(() -> Math.min(horizon(Position.START, unrelated), lastEvent().xact + 1));
         return new Position(end, 0).toCursor(system);
     }
 
     /** Returns the label of the last stored event. */
     long last() throws SQLException {
         requireOwnLabels();
-        return lastLabel();
+        return lastEvent().xact;
     }
 
     /** Returns whether the events with this label are below the horizon. */
@@ -134,6 +135,10 @@ final class PostgresFeed {
         // The rest of a transaction that was read in part counts as unread.
         var skipped = tail.skip(wanted.prefix, begin.xact, horizon, findTypes);
         var from = skipped == begin.xact ? begin : new Position(skipped, 0);
+        // The usual case of an idle reader. The server plans the query for the rows anew for each execution.
+        var last = lastEvent();
+        if (!last.isAfter(from))
+            return new Page(new FeedPage(List.of(), List.of(), from.toCursor(system), true), false, horizon);
         var limit = ask(wanted, from, horizon);
         var events = new ArrayList<StoredEvent>();
         var damaged = new ArrayList<DamagedRecord>();
@@ -151,7 +156,7 @@ final class PostgresFeed {
         }
         // Writers in progress delay the feed briefly. The page is then marked as the last, so that its reader does not
         // poll in a loop.
-        var isMoreBeyond = !isFull && isBeyond(horizon);
+        var isMoreBeyond = !isFull && last.xact >= horizon;
         var isLast = !isFull && (seen == 0 || !isMoreBeyond);
         return new Page(
                 new FeedPage(events, damaged, reached.toCursor(system), isLast), isMoreBeyond && seen == 0, horizon);
@@ -222,16 +227,9 @@ final class PostgresFeed {
         return Set.copyOf(transactions.keySet());
     }
 
-    private long lastLabel() throws SQLException {
+    private Position lastEvent() throws SQLException {
         try (var rows = findLast.executeQuery()) {
-            return rows.next() ? rows.getLong(1) : 0;
-        }
-    }
-
-    private boolean isBeyond(long horizon) throws SQLException {
-        findBeyond.setString(1, Long.toString(horizon));
-        try (var rows = findBeyond.executeQuery()) {
-            return rows.next() && rows.getBoolean(1);
+            return rows.next() ? new Position(rows.getLong(1), rows.getLong(2)) : Position.START;
         }
     }
 
@@ -267,6 +265,10 @@ final class PostgresFeed {
             if (!parts.group(3).equals(system))
                 throw new LostCursor(cursor, "it is from another server than " + system);
             return new Position(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)));
+        }
+
+        boolean isAfter(Position other) {
+            return xact > other.xact || (xact == other.xact && position > other.position);
         }
 
         String toCursor(String system) {

@@ -281,6 +281,13 @@ final class PostgresFeedTest {
     }
 
     @Test
+    void the_last_event_is_found_without_reading_the_others() throws SQLException {
+        assertThat(ask("EXPLAIN (FORMAT JSON) " + PostgresFeed.FIND_LAST))
+                .contains("event_feed")
+                .doesNotContain("Sort");
+    }
+
+    @Test
     void a_restored_server_invalidates_newer_cursors() {
         var parts = get(store.feedEnd()).split("[.@]");
         var later = Long.parseLong(parts[0]) + 1_000_000 + "." + parts[1] + "@" + parts[2];
