@@ -29,6 +29,16 @@ public interface ChangeFeed {
     }
 
     /**
+     * Returns the first revision of the entity that the feed contains after the cursor, now or when its delay has passed. Returns 0 if there is
+     * none, or if the store cannot find it quickly. Only a feed that is not {@linkplain #isFeedPrompt prompt} needs to look.
+     *
+     * @param cursor that of a reader of the entity
+     */
+    default CompletableFuture<Long> nextInFeed(String entity, String cursor) {
+        return CompletableFuture.completedFuture(0L);
+    }
+
+    /**
      * Completes when the feed has every event that was stored before this call. {@link #feedEnd} is after these events from then on.
      *
      * <p>A reader of all slices that then reads up to a {@linkplain FeedPage#isLast last page} has a <i>cut</i>: whole appends, and with each one

@@ -47,6 +47,7 @@ record ServedCode(List<Entity<?, ?>> entities, Connectors connectors, List<Event
     /** Returns the cluster roles by which the node announces its indexes and consumers. */
     List<String> roles(NodeSettings settings) {
         var roles = new ArrayList<>(IndexBuilder.roles(entities));
+        roles.add(Consumers.EARLY_ROLE);
         if (settings.runsConsumers()) roles.addAll(Consumers.roles(consumers, types()));
         return roles;
     }

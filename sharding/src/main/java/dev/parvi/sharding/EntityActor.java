@@ -333,7 +333,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         if (snapshots != null && !snapshots.isEmpty() && snapshots.getFirst().getRevision() <= live.storedRevision())
             save(snapshots.removeFirst());
         watchers.onStored(live.shownRevision(), this::sendHead);
-        node.onStored(type, persistenceId);
+        node.onStored(type, persistenceId, live.storedRevision());
         stopIfSettled();
     }
 

@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.ActorRef;
@@ -41,7 +40,7 @@ final class NodeEntities {
     private final ConcurrentHashMap<String, Set<String>> shards = new ConcurrentHashMap<>();
     private final LongAdder recovered = new LongAdder();
     private final LongAdder unstored = new LongAdder();
-    private volatile BiConsumer<String, String> onStored = (type, entity) -> {};
+    private volatile ShardedEntities.EventListener onStored = (type, entity, revision) -> {};
 
     NodeEntities(
             ShardingSettings settings,
@@ -141,12 +140,12 @@ final class NodeEntities {
         metrics(type).onRecovered(nanos);
     }
 
-    void listen(BiConsumer<String, String> listener) {
+    void listen(ShardedEntities.EventListener listener) {
         onStored = listener;
     }
 
-    void onStored(String type, String entity) {
-        onStored.accept(type, entity);
+    void onStored(String type, String entity, long revision) {
+        onStored.onStored(type, entity, revision);
     }
 
     /** Records that a write of the entity failed or was refused. */

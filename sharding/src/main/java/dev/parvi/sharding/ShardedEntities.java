@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -149,8 +148,14 @@ public final class ShardedEntities implements EntityClient {
         return Optional.ofNullable(node.live().find(query.entity())).map(LiveEntity::stored);
     }
 
-    /** Passes the type and the name of an entity of this node to the listener, for each event that is stored from now on. It must be quick. */
-    public void onStored(BiConsumer<String, String> listener) {
+    /** Receives the events of this node's entities when the store has acknowledged them. It must be quick. */
+    public interface EventListener {
+        /** @param revision the place in the store, without the generation */
+        void onStored(String type, String entity, long revision);
+    }
+
+    /** Passes each event that is stored from now on to the listener. */
+    public void onStored(EventListener listener) {
         node.listen(listener);
     }
 

@@ -11,6 +11,9 @@ import kamon.metric.Metric;
 public final class ConsumerMetrics {
     private static final Metric.Counter EVENTS =
             Kamon.counter("parvi.consumer.events", "Deliveries of events to consumers, by outcome");
+    private static final Metric.Counter EARLY = Kamon.counter(
+            "parvi.consumer.early.events",
+            "Events that were handled before the change feed contained them; only on Cassandra");
     private static final Metric.Gauge LAG = Kamon.gauge(
             "parvi.consumer.lag",
             "Age of the oldest stored event that a consumer has not handled; 0 if there is none. Reported by one node",
@@ -29,6 +32,7 @@ public final class ConsumerMetrics {
             "parvi.consumer.stopped", "1 while a worker waits until an operator resets its consumer, otherwise 0");
 
     private final Counter handled;
+    private final Counter early;
     private final Counter awaitedRejections;
     private final Counter otherRejections;
     private final Gauge stopped;
@@ -38,6 +42,7 @@ public final class ConsumerMetrics {
 
     private ConsumerMetrics(String consumer, String slices) {
         handled = EVENTS.withTags(Tags.of("consumer", consumer, "outcome", "handled"));
+        early = EARLY.withTags(Tags.of("consumer", consumer));
         failed = EVENTS.withTags(Tags.of("consumer", consumer, "outcome", "failed"));
         held = HELD.withTags(Tags.of("consumer", consumer, "slices", slices));
         awaitedRejections = REJECTIONS.withTags(Tags.of("consumer", consumer, "awaited", "true"));
@@ -53,6 +58,11 @@ public final class ConsumerMetrics {
 
     public void onHandled() {
         handled.increment();
+    }
+
+    /** Call it in addition to {@link #onHandled}. */
+    public void onHandledEarly() {
+        early.increment();
     }
 
     public void onFailed() {

@@ -140,6 +140,17 @@ final class BrokenVariantsTest {
         });
     }
 
+    /** The worker takes the latest event for the next one, whatever the feed still has before it. */
+    @Test
+    void an_early_delivery_begins_with_the_hinted_event() {
+        assertFound("before the event that precedes it", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<Long> nextInFeed(String entity, String cursor) {
+                return head(entity);
+            }
+        });
+    }
+
     /** A due timer asks for the head of its entity, to learn which events it must wait for. */
     @Test
     void timers_ignore_undelivered_events() {

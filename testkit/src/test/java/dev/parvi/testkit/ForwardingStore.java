@@ -60,6 +60,16 @@ class ForwardingStore implements DeliveryStore {
     }
 
     @Override
+    public boolean isFeedPrompt() {
+        return store.isFeedPrompt();
+    }
+
+    @Override
+    public CompletableFuture<Long> nextInFeed(String entity, String cursor) {
+        return store.nextInFeed(entity, cursor);
+    }
+
+    @Override
     public Schedule schedule() {
         return store.schedule();
     }

@@ -33,6 +33,14 @@ public interface DeliveryStore extends Logs {
         return true;
     }
 
+    /**
+     * Returns the first revision of the entity that the feed contains after the cursor, now or when its delay has passed. Returns 0 if there is
+     * none, or if the store cannot find it quickly.
+     */
+    default CompletableFuture<Long> nextInFeed(String entity, String cursor) {
+        return CompletableFuture.completedFuture(0L);
+    }
+
     Schedule schedule();
 
     /** Appends an event to the log of the owner, and then changes its timers. Returns false, and changes nothing, if the append is fenced. */

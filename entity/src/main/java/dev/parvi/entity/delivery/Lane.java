@@ -33,7 +33,7 @@ final class Lane {
     private State state = new Ready();
     private long next;
 
-    /** The last revision that the feed has contained, or {@link #UNKNOWN}. Later ones are left to the feed, or a restart would repeat them. */
+    /** The last revision that the feed has contained or a hint has named, or {@link #UNKNOWN}. Later ones are left to the feed, or a restart would repeat them. */
     private long last;
 
     private int attempts;

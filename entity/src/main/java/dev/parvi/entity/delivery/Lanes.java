@@ -53,6 +53,7 @@ final class Lanes {
     /** The last handled revision of recent entities, because the feed may contain an event again. */
     private final Map<String, Long> handled = BoundedMaps.lastUsed(HANDLED_MAX);
 
+    private final EventsAhead ahead;
     private long retriesAt;
     private boolean hasChanged;
 
@@ -69,6 +70,7 @@ final class Lanes {
         this.outdated = outdated;
         this.onTimers = onTimers;
         this.states = new PastStates(host);
+        this.ahead = new EventsAhead(position.getAheadMap(), now);
         for (var held : position.getHeldList()) add(new Lane(held), now);
         for (var refused : position.getRefusedList()) earlierRejections.put(refused.getIdempotencyKey(), refused);
     }
@@ -106,9 +108,23 @@ final class Lanes {
                         .offer(event);
         for (var event : page.damaged())
             if (isNew(event)) lane(event.log(), event.revision(), now).extendTo(event.revision());
+        page.events().forEach(ahead::onFed);
+        page.damaged().forEach(ahead::onFed);
     }
 
+    /** Takes events that the feed does not contain yet. They are the next ones of one entity, which has no lane. */
+    void offerEarly(List<Logs.Entry> events, Tick now) {
+        var unhandled = events.stream().filter(this::isNew).toList();
+        if (unhandled.isEmpty()) return;
+        var first = unhandled.get(0);
+        unhandled.forEach(add(new Lane(first.log(), first.revision()), now)::offer);
+        ahead.add(unhandled.get(unhandled.size() - 1), now);
+        host.wake();
+    }
+
+    /** An event that was taken early counts as handled from now on, unless its lane says otherwise. */
     private boolean isNew(Logs.Entry event) {
+        if (ahead.contains(event)) handled.merge(event.log(), event.revision(), Math::max);
         return event.revision() > handled.getOrDefault(event.log(), 0L) && Purger.concerns(consumer, event);
     }
 
@@ -208,12 +224,14 @@ final class Lanes {
 
     private void onHandled(Lane lane, Delivery delivery) {
         host.observer().onHandled();
+        if (lane.next() <= ahead.lastOf(lane.entity())) host.observer().onHandledEarly();
         onTimers.accept(delivery.timers());
         lane.onHandled();
     }
 
     private void end(Lane lane, @Nullable Throwable failure, Tick now) {
         active.remove(lane);
+        ahead.settle(lane.entity());
         hasChanged = true;
         if (failure != null || lane.isEmpty()) ofPage.remove(lane);
         if (failure != null) {
@@ -276,9 +294,17 @@ final class Lanes {
         return hasChanged;
     }
 
+    /** An early event is left to the feed until its first attempt has ended, or operators would see it as held. */
     List<HeldEntity> toStored() {
         hasChanged = false;
-        return all.values().stream().map(Lane::toStored).toList();
+        return all.values().stream()
+                .filter(lane -> ahead.isSettled(lane.entity()))
+                .map(Lane::toStored)
+                .toList();
+    }
+
+    EventsAhead ahead() {
+        return ahead;
     }
 
     /** Returns the rejections of an earlier release whose events still wait. */

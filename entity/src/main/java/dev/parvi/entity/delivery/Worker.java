@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * one step of this cycle. Deliveries and timers continue during all of them.
  */
 public final class Worker {
+    /** The number of entities whose hints may wait. Further ones are left to the feed. */
+    public static final int HINTS_MAX = 1_000;
+
     private static final int PAGE = 500;
     private static final Duration FAILURE_PAUSE = Duration.ofSeconds(2);
 
@@ -43,6 +46,9 @@ public final class Worker {
 
     /** A large position is stored less often, so that it does not take the place of other writes. */
     private static final int POSITION_BYTES_PER_MILLI = 500;
+
+    /** Each position repeats the early events of several seconds, so these delay the next one more, by up to a second. */
+    private static final int AHEAD_BYTES_PER_MILLI = 128;
 
     /** Further held entities are stored with the start of their failure only. */
     private static final int FAILURES_MAX = 100;
@@ -89,6 +95,7 @@ public final class Worker {
             for (var delivery : outdated.values()) next = Math.min(next, delivery.advance(now));
             outdated.values().removeIf(Delivery::isOver);
             if (run != null) next = Math.min(next, run.lanes.advance(now, !isStopping));
+            if (run != null && !isStopping) run.readEarly(now);
             if (!hasEnded) next = Math.min(next, advanceCycle(now));
             if (run != null && !isStopping) next = Math.min(next, run.timers.advance(now));
             return next;
@@ -127,9 +134,15 @@ public final class Worker {
         return now.uptime();
     }
 
-    /** Takes the news that an event for this worker was stored. Call {@link #advance} afterwards. */
-    public void hint(Tick now) {
-        if (run != null) run.polling.onHint(now);
+    /**
+     * Takes the news that events for this worker were stored. Call {@link #advance} afterwards.
+     *
+     * @param revisions by entity, the stored revision of an event whose append was acknowledged; any may be missing
+     */
+    public void hint(Map<String, Long> revisions, Tick now) {
+        if (run == null) return;
+        run.polling.onHint(now);
+        if (run.deliversEarly) revisions.forEach(run.early::onHint);
     }
 
     /** Ends the worker after the events that it is delivering. Call {@link #advance} until {@link #hasEnded}. */
@@ -194,6 +207,13 @@ public final class Worker {
         private final Lanes lanes;
         private final DueTimers timers;
         private final Polling polling;
+        private final EarlyReads early;
+
+        /** A purge must wait for the feed, and the mark of a transactional consumer covers only the cursor and the held events. */
+        private final boolean deliversEarly = !host.store().isFeedPrompt()
+                && !(consumer instanceof Purger)
+                && !(consumer instanceof TransactionalConsumer);
+
         private final Positions positions = new Positions(host.store());
         private final String type = consumer.type().name();
         private List<Schedule.Change> changes = new ArrayList<>();
@@ -202,6 +222,7 @@ public final class Worker {
         private long storedAt;
         private long checkedAt;
         private boolean isFull;
+        private boolean isCursorValid;
 
         Run(WorkerStart start, Tick now) {
             log = start.log();
@@ -212,6 +233,7 @@ public final class Worker {
             checkedAt = now.uptime();
             lanes = new Lanes(host, session.consumer(), stored, outdated, this::onTimers, now);
             polling = new Polling(host.store().isFeedPrompt() && !(consumer instanceof Purger), now);
+            early = new EarlyReads(host, type, lanes);
             timers = new DueTimers(host, consumer.name(), log, lanes, now);
             host.observer().onHeld(lanes.heldCount());
         }
@@ -219,6 +241,10 @@ public final class Worker {
         private void onTimers(List<Schedule.Change> added) {
             changes.addAll(added);
             timers.onChanging(added);
+        }
+
+        void readEarly(Tick now) {
+            if (isCursorValid && !isFull) early.advance(cursor, now);
         }
 
         void read(Tick now) {
@@ -269,12 +295,19 @@ public final class Worker {
             lanes.offer(page, now);
             polling.onPage(page, now);
             cursor = page.next();
+            isCursorValid = true;
             if (page.isLast()) timers.onFeedEnd(begun, page.delayMillis());
+            if (page.isLast() && page.delayMillis() == 0)
+                lanes.ahead().expire(begun.uptime() - DeliveryStore.FEED_DELAY_MAX.toMillis());
             if (page.isLast() && page.delayMillis() == 0) session.onFeedEnd();
             Consumer<Tick> next =
                     later -> step = page.isLast() ? new Idle(later.uptime(), this) : new Pause(0, this::check);
             // Hints make pages small, and must not multiply the writes of the position.
-            var ageMin = page.isLast() && polling.hasHadHint() ? Polling.USUAL_MILLIS : 0;
+            var ageMin = page.isLast()
+                    ? Math.max(
+                            polling.hasHadHint() ? Polling.USUAL_MILLIS : 0,
+                            lanes.ahead().sizeBytes() / AHEAD_BYTES_PER_MILLI)
+                    : 0;
             step = new Deliveries(now.after(SLOW), later -> finishPage(next, ageMin, later));
         }
 
@@ -323,7 +356,10 @@ public final class Worker {
         }
 
         private ConsumerPosition.Builder position(List<HeldEntity> held) {
-            var position = ConsumerPosition.newBuilder().setCursor(cursor).addAllRefused(lanes.earlierRejections());
+            var position = ConsumerPosition.newBuilder()
+                    .setCursor(cursor)
+                    .addAllRefused(lanes.earlierRejections())
+                    .putAllAhead(lanes.ahead().toStored());
             var failures = 0;
             for (var each : held) {
                 var isCut = each.getFailure().length() > SHORT_FAILURE_LENGTH && ++failures > FAILURES_MAX;

@@ -65,6 +65,9 @@ public interface WorkerHost {
     interface Observer {
         default void onHandled() {}
 
+        /** Reports that the event of {@link #onHandled} was handled before the feed contained it. */
+        default void onHandledEarly() {}
+
         /** @param held the state of the entity after the failure, with the shown revision of its event */
         default void onFailed(HeldEntity held, Throwable failure) {}
 

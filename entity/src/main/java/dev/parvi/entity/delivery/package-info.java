@@ -7,7 +7,12 @@
  * {@code Lane} of its entity. A lane runs one {@code Delivery} at a time, which calls the consumer with a {@link
  * dev.parvi.entity.delivery.DeliveryContext} and sends its commands. After the page, the worker stores the changes of timers, and then its position.
  *
- * <p><b>Hints</b> tell a worker that an event was stored. They only change when it reads the feed ({@code Polling}).
+ * <p><b>Hints</b> tell a worker that an event was stored. They change when it reads the feed ({@code Polling}), and may be lost, repeated or late.
+ *
+ * <p><b>Early delivery.</b> If the feed is delayed, a hint names an entity and a revision, and the worker reads the history up to it ({@code
+ * EarlyReads}). It begins after the last event that it has handled, or else asks the store which event the feed has next. A lane therefore gets what
+ * the feed would give it, only sooner. The cursor does not move. The position lists these events until the feed has passed them ({@code EventsAhead}).
+ * An event is acknowledged before its hint is sent, so every cut that has a command, an outcome or a step of its delivery has the event too.
  *
  * <p><b>Failures.</b> A lane exists exactly while its entity has undelivered events. The position lists the lanes, so the cursor can pass an event that
  * fails or is slow. Such a lane reads its later events from the history of the entity.

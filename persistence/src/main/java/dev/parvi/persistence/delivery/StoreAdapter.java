@@ -144,6 +144,11 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     }
 
     @Override
+    public CompletableFuture<Long> nextInFeed(String entity, String cursor) {
+        return RestoredFeed.owns(cursor) ? CompletableFuture.completedFuture(0L) : store.nextInFeed(entity, cursor);
+    }
+
+    @Override
     public Schedule schedule() {
         return store.timers();
     }

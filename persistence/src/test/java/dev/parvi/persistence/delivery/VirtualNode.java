@@ -60,6 +60,7 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     EntityClient receiver = command -> CompletableFuture.completedFuture(ask(command));
     long clockErrorMillis;
     boolean getsAllHints;
+    int handledEarly;
 
     private final DeliveryStore faulty;
     private final List<Worker> workers = new ArrayList<>();
@@ -170,7 +171,12 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
 
     /** Tells the worker of an entity that it has stored an event. */
     VirtualNode hint(String id) {
-        workers.get(store.workerOf("ledger/" + id)).hint(new Tick(now().toEpochMilli(), uptime));
+        return hint(id, store.head("ledger/" + id).join());
+    }
+
+    VirtualNode hint(String id, long revision) {
+        var entity = "ledger/" + id;
+        workers.get(store.workerOf(entity)).hint(Map.of(entity, revision), new Tick(now().toEpochMilli(), uptime));
         return this;
     }
 
@@ -271,6 +277,11 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     @Override
     public void onRejected(EntityCommand command, Rejection rejection, boolean isAwaited) {
         log.add(command.id() + " " + rejection.code() + (isAwaited ? " awaited" : ""));
+    }
+
+    @Override
+    public void onHandledEarly() {
+        handledEarly++;
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.parvi.entity.delivery.Purger;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.delivery.StoreAdapter;
+import dev.parvi.protobuf.WorkerHint;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
@@ -33,6 +34,8 @@ import org.apache.pekko.cluster.MemberStatus;
 
 /** Runs the workers of all consumers that belong to this node. */
 public final class Consumers {
+    /** The cluster role of a node that may receive the commands of early deliveries, whether or not it runs consumers. */
+    public static final String EARLY_ROLE = Hints.ROLE;
 
     /** The events of one consumer that a node delivers at a time. Its workers share them equally. */
     private static final int DELIVERIES_MAX = 64;
@@ -60,7 +63,8 @@ public final class Consumers {
         this.shared = shared;
         var types = new HashMap<String, String>();
         shared.consumers().forEach(each -> types.put(each.name(), each.type().name()));
-        this.hints = new Hints(system, types, shared.store()::workerOf, this::onHint);
+        this.hints = new Hints(
+                system, types, shared.store()::workerOf, !shared.store().isFeedPrompt(), this::onHint);
         this.assigning = PeriodicTask.every(ASSIGNED_EVERY, "consumer-assignment", this::assign);
     }
 
@@ -120,13 +124,13 @@ public final class Consumers {
     }
 
     /** Tells the workers of an entity of this node, wherever they run, that it has stored an event. Thread-safe and quick. */
-    public void onStored(String type, String entity) {
-        hints.onStored(type, entity);
+    public void onStored(String type, String entity, long revision) {
+        hints.onStored(type, entity, revision);
     }
 
-    private void onHint(String worker) {
-        var here = running.get(worker);
-        if (here != null) here.hint();
+    private void onHint(WorkerHint hint) {
+        var here = running.get(hint.getWorker());
+        if (here != null) here.hint(hint.getRevisionsMap());
     }
 
     private synchronized void assign() {

@@ -1,6 +1,7 @@
 package dev.parvi.runtime.consumers;
 
 import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.protobuf.WorkerHint;
 import dev.parvi.tasks.Daemons;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,17 +25,27 @@ import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.cluster.Cluster;
 
 /**
- * Tells workers that entities of this node have stored events for them. A hint is only the name of a worker: the events come from the feed. The
- * more events there are, the more of them share one hint.
+ * Tells workers that entities of this node have stored events for them. The more events there are, the more of them share one hint. If
+ * the feed is delayed, a hint names their entities and revisions, so that the worker can deliver them early.
  */
 final class Hints implements AutoCloseable {
+    /**
+     * Hints name entities only if all members have this role. On Cassandra, release {@code ea1f349} may store an effect under an earlier epoch than
+     * a cause that is less than a second old, and a cut would then lack the cause.
+     */
+    static final String ROLE = "early-delivery";
+
     private static final String ACTOR = "parvi-hints";
     private static final long GAP_MILLIS_MAX = 50;
 
+    /** Keeps a hint far below the size of a message between nodes. Further entities are left to the feed. */
+    private static final int NAMES_LENGTH_MAX = 16 << 10;
+
     private final ActorSystem system;
+    private final boolean isFeedDelayed;
     private final Address self;
     private final ToIntFunction<String> workerOf;
-    private final Consumer<String> receiver;
+    private final Consumer<WorkerHint> receiver;
     private final Map<String, List<Share>> sharesByType = new HashMap<>();
     private final Map<String, Address> nodesByWorker = new ConcurrentHashMap<>();
 
@@ -48,7 +59,13 @@ final class Hints implements AutoCloseable {
      * @param types the entity type of each consumer, by name
      * @param receiver gets the hints for the workers of this node, on any thread
      */
-    Hints(ActorSystem system, Map<String, String> types, ToIntFunction<String> workerOf, Consumer<String> receiver) {
+    Hints(
+            ActorSystem system,
+            Map<String, String> types,
+            ToIntFunction<String> workerOf,
+            boolean isFeedDelayed,
+            Consumer<WorkerHint> receiver) {
+        this.isFeedDelayed = isFeedDelayed;
         this.system = system;
         this.self = Cluster.get(system).selfAddress();
         this.workerOf = workerOf;
@@ -74,17 +91,26 @@ final class Hints implements AutoCloseable {
     }
 
     /** Thread-safe. */
-    void onStored(String type, String entity) {
+    void onStored(String type, String entity, long revision) {
         var shares = sharesByType.get(type);
-        if (shares != null) shares.get(workerOf.applyAsInt(entity)).onStored();
+        if (shares != null) shares.get(workerOf.applyAsInt(entity)).onStored(entity, revision);
     }
 
-    private void send(String worker) {
+    private boolean haveAllMembersTheRole() {
+        for (var member : Cluster.get(system).state().getMembers()) if (!member.hasRole(ROLE)) return false;
+        return true;
+    }
+
+    private void send(String worker, Map<String, Long> revisions) {
+        var hint = WorkerHint.newBuilder()
+                .setWorker(worker)
+                .putAllRevisions(revisions)
+                .build();
         var node = nodesByWorker.get(worker);
-        if (self.equals(node)) receiver.accept(worker);
+        if (self.equals(node)) receiver.accept(hint);
         else if (node != null)
             system.actorSelection(new RootActorPath(node, "/").child("user").child(ACTOR))
-                    .tell(worker, ActorRef.noSender());
+                    .tell(hint.toByteArray(), ActorRef.noSender());
     }
 
     @Override
@@ -101,9 +127,24 @@ final class Hints implements AutoCloseable {
 
         private final List<String> workers = new ArrayList<>();
         private final AtomicInteger state = new AtomicInteger(QUIET);
+        private Map<String, Long> revisions = new HashMap<>();
+        private int namesLength;
 
-        void onStored() {
+        void onStored(String entity, long revision) {
+            if (isFeedDelayed) add(entity, revision);
             if (state.get() != PENDING && state.getAndSet(PENDING) == QUIET) timer.execute(() -> sendPending(1));
+        }
+
+        private synchronized void add(String entity, long revision) {
+            if (namesLength >= NAMES_LENGTH_MAX) revisions.replace(entity, revision);
+            else if (revisions.put(entity, revision) == null) namesLength += entity.length();
+        }
+
+        private synchronized Map<String, Long> take() {
+            var taken = revisions;
+            revisions = new HashMap<>();
+            namesLength = 0;
+            return taken;
         }
 
         private void sendPending(long gapMillis) {
@@ -111,20 +152,24 @@ final class Hints implements AutoCloseable {
             state.set(SENT);
             var unused = timer.schedule(
                     () -> sendPending(Math.min(GAP_MILLIS_MAX, gapMillis * 2)), gapMillis, TimeUnit.MILLISECONDS);
-            workers.forEach(Hints.this::send);
+            var taken = take();
+            if (!taken.isEmpty() && !haveAllMembersTheRole()) taken.clear();
+            workers.forEach(worker -> send(worker, taken));
         }
     }
 
     private static final class Inbox extends AbstractActor {
-        private final Consumer<String> receiver;
+        private final Consumer<WorkerHint> receiver;
 
-        Inbox(Consumer<String> receiver) {
+        Inbox(Consumer<WorkerHint> receiver) {
             this.receiver = receiver;
         }
 
         @Override
         public Receive createReceive() {
-            return receiveBuilder().match(String.class, receiver::accept).build();
+            return receiveBuilder()
+                    .match(byte[].class, bytes -> receiver.accept(WorkerHint.parseFrom(bytes)))
+                    .build();
         }
     }
 }

@@ -53,6 +53,11 @@ final class WorkerLog implements WorkerHost.Observer, AutoCloseable {
     }
 
     @Override
+    public void onHandledEarly() {
+        metrics.onHandledEarly();
+    }
+
+    @Override
     public void onFailed(HeldEntity held, Throwable failure) {
         metrics.onFailed();
         if (failure instanceof Withheld || failure instanceof NextAttempt)

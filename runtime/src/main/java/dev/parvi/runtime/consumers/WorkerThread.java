@@ -11,10 +11,12 @@ import dev.parvi.entity.delivery.WorkerHost;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.protobuf.SnapshotRecord;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,7 @@ final class WorkerThread implements WorkerHost, Runnable {
     private final IntSupplier deliveriesMax;
     private final BooleanSupplier getsAllHints;
     private final AtomicBoolean isHinted = new AtomicBoolean();
+    private final Map<String, Long> hinted = new ConcurrentHashMap<>();
     private final WorkerLog observer;
     private final Worker worker;
     private final Semaphore wakeUps = new Semaphore(0);
@@ -71,7 +74,9 @@ final class WorkerThread implements WorkerHost, Runnable {
         wake();
     }
 
-    void hint() {
+    void hint(Map<String, Long> revisions) {
+        if (hinted.size() < Worker.HINTS_MAX)
+            revisions.forEach((entity, revision) -> hinted.merge(entity, revision, Math::max));
         if (!isHinted.getAndSet(true)) wake();
     }
 
@@ -100,11 +105,17 @@ final class WorkerThread implements WorkerHost, Runnable {
     /** The worker handles exceptions itself, but leaves errors to its host. */
     private long advance(Tick now) {
         try {
-            if (isHinted.getAndSet(false)) worker.hint(now);
+            if (isHinted.getAndSet(false)) worker.hint(takeHinted(), now);
             return worker.advance(now);
         } catch (RuntimeException | Error failure) {
             return worker.restart(failure, now);
         }
+    }
+
+    private Map<String, Long> takeHinted() {
+        var taken = new HashMap<String, Long>();
+        for (var entity : hinted.keySet()) taken.put(entity, hinted.remove(entity));
+        return taken;
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.protobuf.WorkerHint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +21,8 @@ class HintsTest {
     private static final Map<String, String> TYPES = Map.of("mail", "order", "stock", "order", "audit", "account");
 
     private final List<ActorSystem> systems = new ArrayList<>();
-    private final List<String> here = new CopyOnWriteArrayList<>();
-    private final List<String> there = new CopyOnWriteArrayList<>();
+    private final List<WorkerHint> here = new CopyOnWriteArrayList<>();
+    private final List<WorkerHint> there = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void stop() {
@@ -39,12 +40,12 @@ class HintsTest {
             sender.route("stock/1", addressOf(1));
             sender.route("audit/2", addressOf(1));
 
-            sender.onStored("order", "order/2");
-            receiver.onStored("product", "product/2");
+            sender.onStored("order", "order/2", 7);
+            receiver.onStored("product", "product/2", 1);
 
             await().atMost(Duration.ofMinutes(1)).until(() -> !here.isEmpty() && !there.isEmpty());
-            assertThat(here).containsExactly("mail/2");
-            assertThat(there).containsExactly("stock/2");
+            assertThat(here).containsExactly(hint("mail/2", Map.of("order/2", 7L)));
+            assertThat(there).containsExactly(hint("stock/2", Map.of("order/2", 7L)));
         }
     }
 
@@ -53,16 +54,51 @@ class HintsTest {
         try (var hints = start(here)) {
             hints.route("audit/0", addressOf(0));
             var events = 1_000_000;
-            for (var n = 0; n < events; n++) hints.onStored("account", "account/0");
-            var before = here.size();
-            hints.onStored("account", "account/0");
+            for (var n = 0; n < events; n++) hints.onStored("account", "account/0", n);
+            hints.onStored("account", "account/0", events);
 
-            await().atMost(Duration.ofMinutes(1)).until(() -> here.size() > before);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> here.contains(hint("audit/0", Map.of("account/0", (long) events))));
             assertThat(here).hasSizeLessThan(events / 100);
         }
     }
 
-    private Hints start(List<String> received) {
+    @Test
+    void a_hint_of_many_entities_stays_small() {
+        try (var hints = start(here)) {
+            hints.route("audit/0", addressOf(0));
+            for (var n = 0; n < 1_000_000; n++) hints.onStored("account", "account/" + n + "0", 1);
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> !here.isEmpty());
+            assertThat(here).allMatch(hint -> hint.getSerializedSize() < 64 << 10);
+        }
+    }
+
+    @Test
+    void hints_name_no_entities_while_a_member_is_of_an_earlier_release() {
+        try (var hints = start(here)) {
+            var cluster = Cluster.get(systems.get(0));
+            cluster.join(cluster.selfAddress());
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> cluster.state().getMembers().iterator().hasNext());
+            hints.route("audit/0", addressOf(0));
+
+            hints.onStored("account", "account/0", 1);
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> !here.isEmpty());
+            assertThat(here).containsExactly(hint("audit/0", Map.of()));
+        }
+    }
+
+    private static WorkerHint hint(String worker, Map<String, Long> revisions) {
+        return WorkerHint.newBuilder()
+                .setWorker(worker)
+                .putAllRevisions(revisions)
+                .build();
+    }
+
+    /** The node has no roles, and is no member yet. */
+    private Hints start(List<WorkerHint> received) {
         var system = ActorSystem.create("hints", ConfigFactory.parseString("""
                 pekko.actor.provider = cluster
                 pekko.cluster.jmx.enabled = off
@@ -70,7 +106,7 @@ class HintsTest {
                 pekko.remote.artery { canonical { hostname = "127.0.0.1", port = 0 }, bind.bind-timeout = 1m }
                 """).withFallback(ConfigFactory.load()));
         systems.add(system);
-        return new Hints(system, TYPES, entity -> entity.charAt(entity.length() - 1) - '0', received::add);
+        return new Hints(system, TYPES, entity -> entity.charAt(entity.length() - 1) - '0', true, received::add);
     }
 
     private Address addressOf(int node) {

@@ -151,6 +151,13 @@ final class Checks {
                         || mayBePurged && (one.revision() < 0 || other.revision() < 0));
     }
 
+    /** The events of an entity are delivered in order. */
+    void onDelivery(Delivered event) {
+        var before = event.at(event.revision() - 1);
+        if (before.revision() > disk.erased(event.entity()) && !handled.contains(before))
+            loop.fail(event + " was delivered before the event that precedes it was handled");
+    }
+
     void onHandled(Delivered event, DeliveryContext context, boolean mayDiffer) {
         handled.add(event);
         timers.onHandled(event, context, mayDiffer);

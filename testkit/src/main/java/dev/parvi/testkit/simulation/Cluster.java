@@ -197,13 +197,24 @@ final class Cluster {
     }
 
     private void alertAfter(long delay, String entity) {
-        loop.after(delay, () -> {
-            var type = Disk.typeOf(entity);
-            for (var worker : workers)
-                if (worker.number() == workerOf(entity)
+        loop.after(delay, () -> workersOf(entity).forEach(worker -> worker.hint(Map.of())));
+    }
+
+    /** Sends the hint of an owner. Each message has its own delay, so they overtake each other. */
+    void onAcknowledged(String entity, long revision) {
+        if (feed.isPrompt()) return;
+        Runnable arrival = () -> workersOf(entity).forEach(worker -> worker.hint(Map.of(entity, revision)));
+        loop.after(network.delay(), arrival);
+        if (network.repeats()) loop.after(network.longDelay(), arrival);
+    }
+
+    private List<WorkerCopy> workersOf(String entity) {
+        var type = Disk.typeOf(entity);
+        return workers.stream()
+                .filter(worker -> worker.number() == workerOf(entity)
                         && worker.consumer().type().name().equals(type)
-                        && (!(worker.consumer() instanceof Purger) || checks.isDeleted(entity))) worker.hint();
-        });
+                        && (!(worker.consumer() instanceof Purger) || checks.isDeleted(entity)))
+                .toList();
     }
 
     private void alertMembers() {

@@ -91,6 +91,7 @@ final class EntityCopy implements Owner<Pending>, CommandPipeline.Archive {
             }
             appends.remove();
             stored += events.size();
+            cluster.onAcknowledged(entity, stored);
             if (!appends.isEmpty()) appendNext();
             onStored(stored);
         });

@@ -57,6 +57,7 @@ final class ObservedConsumer<E extends Message> extends EventConsumer<E> {
         var delivered = new Delivered(name, new EntityName(type().name(), context.id()).text(), context.revision());
         loop.trace(() -> node + " delivers " + delivered);
         cluster.operator().onDelivery(delivered);
+        if (receivesOldEvents()) cluster.checks().onDelivery(delivered);
         if (cluster.network().hasOutage()) {
             var outage = new Network.Fault("another system is down");
             if (loop.chance(50)) throw outage;

@@ -43,6 +43,20 @@ final class SimulatedFeed {
         return network.awaited(nextAt - loop.now());
     }
 
+    boolean isPrompt() {
+        return delayMax == 1;
+    }
+
+    /** Returns the first revision of the entity after the cursor, also one that will only appear later, or 0. */
+    long next(String entity, String cursor) {
+        if (!cursor.isEmpty() && !cursor.startsWith(prefix)) return 0;
+        return items.subList(indexOf(cursor), items.size()).stream()
+                .filter(item -> item.entry.log().equals(entity))
+                .mapToLong(item -> item.entry.revision())
+                .findFirst()
+                .orElse(0);
+    }
+
     void stall(long millis) {
         nextAt = Math.max(nextAt, loop.now() + millis);
     }

@@ -170,6 +170,16 @@ final class StoreConnection implements DeliveryStore {
     }
 
     @Override
+    public boolean isFeedPrompt() {
+        return cluster.feed().isPrompt();
+    }
+
+    @Override
+    public CompletableFuture<Long> nextInFeed(String entity, String cursor) {
+        return request(() -> cluster.feed().next(entity, cursor));
+    }
+
+    @Override
     public CompletableFuture<List<String>> consumersOf(String entityType) {
         return request(() -> Cluster.namesOf(entityType, cluster.consumers()));
     }

@@ -15,6 +15,7 @@ import dev.parvi.entity.delivery.WorkerHost;
 import dev.parvi.protobuf.HeldEntity;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +63,8 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     }
 
     /** Hints get lost, and may be late or repeated. */
-    void hint() {
-        if (hintsPercent > 0 && loop.chance(hintsPercent)) worker.hint(new Tick(node.millis(), loop.now()));
+    void hint(Map<String, Long> revisions) {
+        if (hintsPercent > 0 && loop.chance(hintsPercent)) worker.hint(revisions, new Tick(node.millis(), loop.now()));
         alert();
     }
 
@@ -176,6 +177,11 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     @Override
     public Observer observer() {
         return this;
+    }
+
+    @Override
+    public void onHandledEarly() {
+        loop.trace(() -> this + " has handled an event before the feed");
     }
 
     @Override

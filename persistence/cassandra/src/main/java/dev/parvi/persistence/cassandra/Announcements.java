@@ -3,8 +3,10 @@ package dev.parvi.persistence.cassandra;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore.Slices;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,9 @@ final class Announcements {
     private final AtomicLong marks = new AtomicLong();
     private final Queue<Settling> unsettled = new ConcurrentLinkedQueue<>();
 
+    /** By entity, the announcements that {@link #settle} is repeating. */
+    private final Map<String, CompletableFuture<Void>> repeated = new ConcurrentHashMap<>();
+
     Announcements(Requests requests, FeedCql cql, Epochs epochs, CassandraSettings settings) {
         this.requests = requests;
         this.cql = cql;
@@ -39,12 +44,18 @@ final class Announcements {
      * anew: with a recent one, an effect could get an earlier epoch than its cause on another node, and the end of an epoch would be no cut.
      */
     CompletableFuture<Long> announce(String entity, PartitionState tail) {
-        return epochs.read().thenCompose(seen -> {
+        return epochs.read().thenCompose(seen -> afterRepeated(entity, seen)).thenCompose(seen -> {
             // Events that other nodes stored under a later epoch are already announced there, and the epochs of a
             // history only grow.
             if (tail.epoch() >= seen.current()) return CompletableFuture.completedFuture(tail.epoch());
             return mark(seen, entity, tail.firstUnannounced(), tail.unannouncedBucket());
         });
+    }
+
+    /** The announcements of an entity are stored in the order of its events, or {@link Feed#next} would pass one. */
+    private CompletableFuture<Epochs.Seen> afterRepeated(String entity, Epochs.Seen seen) {
+        var running = repeated.get(entity);
+        return running == null ? CompletableFuture.completedFuture(seen) : running.thenCompose(done -> epochs.read());
     }
 
     /**
@@ -85,7 +96,10 @@ final class Announcements {
                 next = unsettled.peek()) {
             unsettled.remove(next);
             if (seen.finds(next.epoch)) continue;
-            var unused = confirm(next.stored, next.epoch, System.nanoTime());
+            var entity = next.stored.entity;
+            var confirmed = confirm(next.stored, next.epoch, System.nanoTime()).exceptionally(failure -> null);
+            var all = repeated.merge(entity, confirmed, (earlier, later) -> CompletableFuture.allOf(earlier, later));
+            var unused = all.thenRun(() -> repeated.remove(entity, all));
         }
     }
 

@@ -212,6 +212,11 @@ final class CassandraStore implements EventStore {
     }
 
     @Override
+    public CompletableFuture<Long> nextInFeed(String entity, String cursor) {
+        return reading(() -> feed.next(entity, cursor));
+    }
+
+    @Override
     public CompletableFuture<Void> awaitFeed() {
         return reading(feed::awaitStored);
     }

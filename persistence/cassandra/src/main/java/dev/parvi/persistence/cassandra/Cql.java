@@ -172,7 +172,10 @@ final class Cql {
         return key == null ? row : row.set(7, key, TypeCodecs.BIGINT);
     }
 
-    /** Commits the current state of a partition with a conditional write, and writes these events of {@link #findAdded} again. */
+    /**
+     * Commits the current state of a partition with a conditional write, and writes these events of {@link #findAdded} again. They keep their epoch:
+     * in a later one, they would follow their effects.
+     */
     Statement<?> repeat(String entity, PartitionState tail, PartitionState after, List<Row> events) {
         var batch = conditional(change(entity, tail, after));
         for (var event : events) {
@@ -186,7 +189,7 @@ final class Cql {
                             event.getString("writer"),
                             event.getByteBuffer("record"),
                             event.getLong("checksum"),
-                            after.epoch(),
+                            event.getLong("epoch"),
                             key)
                     .build());
             if (key != null) batch.addStatement(addKey.bind(entity, tail.bucket(), key, revision));

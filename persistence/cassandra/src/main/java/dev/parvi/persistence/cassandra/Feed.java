@@ -36,6 +36,9 @@ final class Feed {
     private static final int READS_MAX = 200;
     private static final long PAUSE_MILLIS = 100;
 
+    /** {@link #next} reads a partition for each epoch, so it does not serve a reader that is further behind. */
+    private static final long EPOCHS_AHEAD_MAX = 2 * Epochs.OPEN;
+
     private final Requests requests;
     private final FeedCql cql;
     private final Epochs epochs;
@@ -80,6 +83,29 @@ final class Feed {
                                 .thenCompose(moved -> Requests.after(PAUSE_MILLIS))
                                 .thenCompose(paused -> epochs.read())
                                 .thenCompose(later -> awaitClosed(later, epoch)));
+    }
+
+    /**
+     * Returns the first revision of the entity that is announced after the cursor, or 0. The epochs of the events would not show this: an append
+     * that took long is stored under an epoch that the reader has passed without finding it.
+     */
+    CompletableFuture<Long> next(String entity, String cursor) {
+        return epochs.recent().thenCompose(seen -> {
+            var at = cursor.isEmpty() ? Cursor.walk(seen.open()) : Cursor.parse(cursor);
+            var slice = Slices.of(entity);
+            var first = slice < at.place() ? at.epoch() + 1 : at.epoch();
+            var isInSlice = slice == at.place() && !at.entity().isEmpty();
+            var isNear = seen.first() <= first && first <= seen.current() && seen.current() - first <= EPOCHS_AHEAD_MAX;
+            if (at.walks() || isInSlice || !isNear) return CompletableFuture.completedFuture(0L);
+            // A recent epoch may be one behind.
+            var unread =
+                    LongStream.rangeClosed(first, seen.current() + 1).boxed().toList();
+            return requests.sendForAll(cql.findMarksOf(entity, unread))
+                    .thenApply(rows -> rows.stream()
+                            .mapToLong(row -> row.getLong("revision"))
+                            .min()
+                            .orElse(0));
+        });
     }
 
     CompletableFuture<FeedPage> page(Slices slices, String prefix, String cursor, int max) {

@@ -19,6 +19,7 @@ final class FeedCql {
     private final PreparedStatement addMark;
     private final PreparedStatement findMarks;
     private final PreparedStatement findAnyMark;
+    private final PreparedStatement findMarksOf;
     private final PreparedStatement forgetMarks;
     private final PreparedStatement findFeedEvents;
 
@@ -34,6 +35,8 @@ final class FeedCql {
                 + " WHERE epoch = ? AND slice = ? AND entity >= ? LIMIT ?");
         findAnyMark = session.prepare(
                 "SELECT entity FROM " + mark + " WHERE epoch IN ? AND slice IN ? PER PARTITION LIMIT 1 LIMIT 1");
+        findMarksOf = session.prepare("SELECT revision FROM " + mark
+                + " WHERE epoch IN ? AND slice = ? AND entity = ? PER PARTITION LIMIT 1");
         forgetMarks = session.prepare("DELETE FROM " + mark + " WHERE epoch = ? AND slice IN ?");
         findFeedEvents = session.prepare(
                 "SELECT " + Cql.EVENT + ", WRITETIME(record) AS time, head, turn, plain, sealed, deleted" + " FROM "
@@ -65,6 +68,11 @@ final class FeedCql {
     /** Finds one announcement of these epochs and slices, if there is any. */
     Statement<?> findAnyMark(List<Long> epochs, List<Integer> slices) {
         return quorum(findAnyMark.bind(epochs, slices));
+    }
+
+    /** Finds the first announcement of an entity in each of these epochs. */
+    Statement<?> findMarksOf(String entity, List<Long> epochs) {
+        return quorum(findMarksOf.bind(epochs, Slices.of(entity), entity));
     }
 
     Statement<?> forgetMarks(long epoch) {

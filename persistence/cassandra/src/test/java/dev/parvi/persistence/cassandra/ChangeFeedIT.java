@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +81,8 @@ final class ChangeFeedIT {
             new StoreClient(behind).append("other", 0, "w", "one");
             faults.holdsEpochReads = true;
             OneNode.moveEpoch(keyspace(), 1, 100);
+            // Makes this store read the new epoch.
+            get(store.feedEnd());
             new StoreClient(store).append("cause", 0, "w", "one");
 
             var effect = behind.append(appendOf("effect", 0, "w", "one"));
@@ -88,6 +91,90 @@ final class ChangeFeedIT {
 
             assertThat(get(effect)).isEqualTo(new Appended(1));
             assertThat(firstEpochOf("effect")).isGreaterThanOrEqualTo(firstEpochOf("cause"));
+        }
+    }
+
+    /** A new owner announces the last append again, and must not take it out of the epoch that has its effects. */
+    @Test
+    void a_cause_stays_before_its_effect_when_its_entity_is_taken_over() {
+        try (var owner = OneNode.openFast(url);
+                var store = OneNode.openFast(url)) {
+            cursor = get(store.feedEnd());
+            new StoreClient(owner).append("cause", 0, "w", "one");
+            new StoreClient(owner).append("cause", 1, "w", "two");
+            new StoreClient(owner).append("effect", 0, "w", "one");
+            OneNode.moveEpoch(keyspace(), 2, 100);
+            get(store.recover("cause"));
+
+            OneNode.moveEpoch(keyspace(), Epochs.OPEN - 1, 100);
+            follow(store);
+
+            assertThat(delivered).containsExactlyInAnyOrder("cause 1", "cause 2", "effect 1");
+        }
+    }
+
+    @Test
+    void the_next_revision_after_a_cursor_is_known_while_its_epoch_is_open() {
+        try (var store = OneNode.openFast(url)) {
+            var client = new StoreClient(store);
+            client.append("a", 0, "w", "one");
+            assertThat(get(store.nextInFeed("a", "")))
+                    .as("during the first pass")
+                    .isZero();
+            awaitDelivered(store, "a 1");
+            OneNode.moveEpoch(keyspace(), Epochs.OPEN + 1, 100);
+            follow(store);
+            assertThat(get(store.nextInFeed("a", cursor))).isZero();
+
+            client.append("a", 1, "w", "two");
+            OneNode.moveEpoch(keyspace(), 1, 100);
+            client.append("a", 2, "w", "three");
+            assertThat(get(store.nextInFeed("a", cursor))).isEqualTo(2);
+            assertThat(get(store.nextInFeed("b", cursor))).isZero();
+
+            OneNode.moveEpoch(keyspace(), Epochs.OPEN, 100);
+            follow(store);
+            assertThat(delivered).endsWith("a 2");
+            assertThat(get(store.nextInFeed("a", cursor))).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void an_append_whose_epoch_the_cursor_has_passed_without_it_is_the_next_one() {
+        var faults = new Faults();
+        try (var slow = faults.open(url);
+                var store = OneNode.openFast(url)) {
+            faults.mayBeSent = new CompletableFuture<>();
+            var late = slow.append(appendOf("late", 0, "w", "late"));
+            letEpochsPass(store, faults);
+            get(late);
+            new StoreClient(slow).append("late", 1, "w", "next");
+
+            assertThat(get(store.nextInFeed("late", cursor))).isEqualTo(1);
+        }
+    }
+
+    /** An early delivery of the second event would otherwise pass the first. */
+    @Test
+    void an_append_waits_until_the_one_before_it_is_announced_again() {
+        var faults = new Faults();
+        try (var halted = faults.open(url);
+                var store = OneNode.openFast(url)) {
+            faults.halt();
+            new StoreClient(halted).append("other", 0, "w", "one");
+            faults.mayBeSent = new CompletableFuture<>();
+            var late = halted.append(appendOf("late", 0, "w", "late"));
+            get(faults.held);
+            faults.holdsEpochReads = true;
+            letEpochsPass(store, faults);
+            get(late);
+            faults.delaysNextMark.set(true);
+            faults.goOn();
+            await().atMost(TIMEOUT).untilFalse(faults.delaysNextMark);
+
+            new StoreClient(halted).append("late", 1, "w", "next");
+
+            assertThat(get(store.nextInFeed("late", cursor))).isEqualTo(1);
         }
     }
 
@@ -231,6 +318,7 @@ final class ChangeFeedIT {
         volatile CompletableFuture<Void> mayBeSent = CompletableFuture.completedFuture(null);
         volatile boolean isLastRequest;
         volatile boolean holdsEpochReads;
+        final AtomicBoolean delaysNextMark = new AtomicBoolean();
         private volatile boolean isSilent;
         private final CompletableFuture<Void> goesOn = new CompletableFuture<>();
         private volatile boolean isHalted;
@@ -274,15 +362,19 @@ final class ChangeFeedIT {
             return InterceptedSession.sending(real, request -> {
                 if (isSilent) return CompletableFuture.failedFuture(new IllegalStateException("cut off"));
                 if (request instanceof BatchStatement append) return late(append, real);
-                return holdsEpochReads && isReadOfEpoch(request)
+                if (mentions(request, ".feed_mark(")
+                        && "late".equals(((BoundStatement) request).getString("entity"))
+                        && delaysNextMark.getAndSet(false))
+                    return Requests.after(2_000).thenCompose(paused -> real.executeAsync(request));
+                return holdsEpochReads && mentions(request, ".feed_epoch")
                         ? goesOn.thenCompose(on -> real.executeAsync(request))
                         : real.executeAsync(request);
             });
         }
 
-        private static boolean isReadOfEpoch(Object statement) {
+        private static boolean mentions(Object statement, String text) {
             return statement instanceof BoundStatement bound
-                    && bound.getPreparedStatement().getQuery().contains(".feed_epoch");
+                    && bound.getPreparedStatement().getQuery().contains(text);
         }
 
         private CompletableFuture<AsyncResultSet> late(BatchStatement append, CqlSession real) {
