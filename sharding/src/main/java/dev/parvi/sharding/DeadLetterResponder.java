@@ -8,6 +8,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.metrics.NodeMetrics;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
+import java.util.List;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.AllDeadLetters;
@@ -18,6 +19,7 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
 import org.apache.pekko.cluster.MemberStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replies to the senders of messages that did not reach an entity. Pekko drops messages that arrive during a shard handoff, and messages to
@@ -94,13 +96,20 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
 
     /** Sends a final outcome, because a retry with the same message would fail again. */
     private void onOversized(Dropped dropped) {
-        if (dropped.message() instanceof EntityCommand command)
-            dropped.sender().tell(reply(command, REQUEST_TOO_LONG), getSelf());
-        if (dropped.message() instanceof EntityReply reply)
-            dropped.recipient()
-                    .tell(
-                            new EntityReply(reply.type(), reply.id(), reply.method(), shortened(reply)),
-                            dropped.sender());
+        var batch = dropped.message() instanceof CallBatch several ? several.items() : null;
+        var item = batch == null || batch.size() != 1 ? null : batch.get(0);
+        var message = item == null ? dropped.message() : item.message();
+        if (message instanceof EntityCommand command)
+            dropped.sender().tell(inPlaceOf(item, EntityReply.to(command, REQUEST_TOO_LONG)), getSelf());
+        if (message instanceof EntityReply reply) {
+            var shorter = new EntityReply(reply.type(), reply.id(), reply.method(), shortened(reply));
+            dropped.recipient().tell(inPlaceOf(item, shorter), dropped.sender());
+        }
+    }
+
+    /** @param item null if the message was not part of a batch */
+    private static Object inPlaceOf(CallBatch.@Nullable Item item, EntityReply reply) {
+        return item == null ? reply : new CallBatch(List.of(new CallBatch.Item(item.number(), reply)));
     }
 
     private CommandOutcome shortened(EntityReply reply) {
@@ -127,18 +136,17 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
     }
 
     private void tell(Object message, ActorRef asker) {
-        if (message instanceof EntityCommand command) asker.tell(reply(command, MOVES), getSelf());
+        if (message instanceof EntityCommand command) asker.tell(EntityReply.to(command, MOVES), getSelf());
+        if (message instanceof CallBatch batch)
+            for (var item : batch.items())
+                if (item.message() instanceof EntityCommand command)
+                    asker.tell(inPlaceOf(item, EntityReply.to(command, MOVES)), getSelf());
         if (message instanceof TimedCommand delivered) {
             if (delivered.caller() != null) delivered.caller().accept(MOVES);
-            else asker.tell(reply(delivered.command(), MOVES), getSelf());
+            else asker.tell(EntityReply.to(delivered.command(), MOVES), getSelf());
         }
         if (message instanceof HeadWatch watch)
             asker.tell(new HeadWatch.Reply(watch.type(), watch.id(), watch.beyond()), getSelf());
-    }
-
-    private static EntityReply reply(EntityCommand command, CommandOutcome outcome) {
-        return new EntityReply(
-                command.type().name(), command.id(), command.method().name(), outcome);
     }
 
     private record Gone(String address) {}

@@ -36,7 +36,15 @@ final class EntityMessages implements ShardRegion.MessageExtractor {
      * because all releases in a cluster must agree on it.
      */
     String shard(String id) {
+        return shards[shardNumber(id)];
+    }
+
+    int shardNumber(String id) {
         var hash = id.hashCode() * 0x9E3779B9;
-        return shards[Math.floorMod(hash ^ (hash >>> 16), shards.length)];
+        return Math.floorMod(hash ^ (hash >>> 16), shards.length);
+    }
+
+    int shards() {
+        return shards.length;
     }
 }

@@ -10,10 +10,16 @@ import dev.parvi.entity.outcomes.RetryPolicy;
  *
  * @param method the name of the rpc in the {@code .proto}
  * @param keepsOutcomes false if the node runs an earlier release, which does not store the outcomes of consumers' commands without events
+ * @param node the address of the sender if it is another node and accepts a {@link CallBatch}; otherwise empty
  */
-record EntityReply(String type, String id, String method, CommandOutcome outcome, boolean keepsOutcomes) {
+record EntityReply(String type, String id, String method, CommandOutcome outcome, boolean keepsOutcomes, String node) {
     EntityReply(String type, String id, String method, CommandOutcome outcome) {
-        this(type, id, method, outcome, true);
+        this(type, id, method, outcome, true, "");
+    }
+
+    static EntityReply to(EntityCommand command, CommandOutcome outcome) {
+        return new EntityReply(
+                command.type().name(), command.id(), command.method().name(), outcome);
     }
 
     /**

@@ -10,6 +10,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.delivery.CommandEnvelopes;
+import dev.parvi.protobuf.CommandBatch;
 import dev.parvi.protobuf.CommandEnvelope;
 import dev.parvi.protobuf.CommandReply;
 import dev.parvi.protobuf.EntityAsk;
@@ -17,6 +18,7 @@ import dev.parvi.protobuf.NodeTop;
 import dev.parvi.protobuf.NodeView;
 import dev.parvi.protobuf.TopAsk;
 import java.io.NotSerializableException;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -32,18 +34,29 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
             dev.parvi.protobuf.HeadWatch.getDescriptor().getFullName();
     private static final String HEAD =
             dev.parvi.protobuf.HeadReply.getDescriptor().getFullName();
+    private static final String BATCH = CommandBatch.getDescriptor().getFullName();
     private static final String STOP = "parvi.v1.EntityStop";
 
     private final ExtendedActorSystem system;
 
     /** Converters for the messages that are not protobuf messages. */
     private final Map<Class<?>, Kind> kinds = Map.of(
-            EntityCommand.class, new Kind(COMMAND, message -> CommandEnvelopes.of((EntityCommand) message)),
-            UnreadableCommand.class, new Kind(COMMAND, message -> toEnvelope((UnreadableCommand) message)),
-            EntityReply.class, new Kind(REPLY, message -> toReply((EntityReply) message)),
-            HeadWatch.class, new Kind(WATCH, message -> toProto((HeadWatch) message)),
-            HeadWatch.Reply.class, new Kind(HEAD, message -> toProto((HeadWatch.Reply) message)),
-            EntityStop.class, new Kind(STOP, message -> CommandEnvelope.getDefaultInstance()));
+            EntityCommand.class,
+            new Kind(COMMAND, message -> CommandEnvelopes.of((EntityCommand) message)),
+            UnreadableCommand.class,
+            new Kind(COMMAND, message -> toEnvelope((UnreadableCommand) message)),
+            EntityReply.class,
+            new Kind(
+                    REPLY,
+                    message -> toReply((EntityReply) message).setNode(address()).build()),
+            CallBatch.class,
+            new Kind(BATCH, message -> toProto((CallBatch) message)),
+            HeadWatch.class,
+            new Kind(WATCH, message -> toProto((HeadWatch) message)),
+            HeadWatch.Reply.class,
+            new Kind(HEAD, message -> toProto((HeadWatch.Reply) message)),
+            EntityStop.class,
+            new Kind(STOP, message -> CommandEnvelope.getDefaultInstance()));
 
     /** Protobuf messages, which need no conversion. */
     private final Map<String, Message> plain = Stream.of(
@@ -75,6 +88,7 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
     @Override
     public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
         try {
+            if (manifest.equals(BATCH)) return fromProto(CommandBatch.parseFrom(bytes));
             if (manifest.equals(COMMAND)) return fromEnvelope(CommandEnvelope.parseFrom(bytes));
             if (manifest.equals(REPLY)) return fromReply(CommandReply.parseFrom(bytes));
             if (manifest.equals(WATCH)) return fromProto(dev.parvi.protobuf.HeadWatch.parseFrom(bytes));
@@ -120,7 +134,7 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
         }
     }
 
-    private static CommandReply toReply(EntityReply reply) {
+    private static CommandReply.Builder toReply(EntityReply reply) {
         var proto = CommandReply.newBuilder()
                 .setEntityType(reply.type())
                 .setEntityId(reply.id())
@@ -141,20 +155,20 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
                                 CommandReply.NotServed.newBuilder().setReason(notServing.reason())),
                         unknown -> proto.setUnknown(CommandReply.Unknown.newBuilder()
                                 .setReason(unknown.reason())
-                                .setReplyTooLong(unknown == DeadLetterResponder.REPLY_TOO_LONG)))
-                .build();
+                                .setReplyTooLong(unknown == DeadLetterResponder.REPLY_TOO_LONG)));
     }
 
-    private EntityReply fromReply(CommandReply reply) throws InvalidProtocolBufferException {
+    private EntityReply fromReply(CommandReply reply) {
         return new EntityReply(
                 reply.getEntityType(),
                 reply.getEntityId(),
                 reply.getMethod(),
                 outcome(reply),
-                reply.getKeepsOutcomes());
+                reply.getKeepsOutcomes(),
+                reply.getNode());
     }
 
-    private CommandOutcome outcome(CommandReply reply) throws InvalidProtocolBufferException {
+    private CommandOutcome outcome(CommandReply reply) {
         return switch (reply.getOutcomeCase()) {
             case COMPLETED -> completed(reply);
             case REJECTED -> rejection(reply.getRejected());
@@ -167,14 +181,22 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
         };
     }
 
-    private CommandOutcome completed(CommandReply reply) throws InvalidProtocolBufferException {
+    private CommandOutcome completed(CommandReply reply) {
         var type = EntityRegistry.ID.get(system).find(reply.getEntityType());
         var method = type == null ? null : type.method(reply.getMethod());
-        if (method == null) return new OutcomeUnknown("the reply to " + reply.getMethod() + " cannot be read here");
+        if (method == null) return unreadable(reply);
         var payload = reply.getCompleted();
-        Message message = MessageBytes.parse(method.reply(), payload.getPayload());
-        return new CommandOutcome.Completed(
-                payload.getRevision(), message, payload.getReplayed(), payload.getDependsOnContext());
+        try {
+            Message message = MessageBytes.parse(method.reply(), payload.getPayload());
+            return new CommandOutcome.Completed(
+                    payload.getRevision(), message, payload.getReplayed(), payload.getDependsOnContext());
+        } catch (InvalidProtocolBufferException damaged) {
+            return unreadable(reply);
+        }
+    }
+
+    private static CommandOutcome unreadable(CommandReply reply) {
+        return new OutcomeUnknown("the reply to " + reply.getMethod() + " cannot be read here");
     }
 
     private static Rejection rejection(CommandReply.Rejected rejected) {
@@ -185,6 +207,30 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
             code = Rejection.Code.FAILED_PRECONDITION;
         }
         return Rejection.ofField(code, rejected.getField(), rejected.getMessage());
+    }
+
+    private String address() {
+        return system.provider().getDefaultAddress().toString();
+    }
+
+    private static MessageLite toProto(CallBatch batch) {
+        var proto = CommandBatch.newBuilder();
+        for (var item : batch.items()) {
+            var added = CommandBatch.Item.newBuilder().setNumber(item.number()).setIsElsewhere(item.isElsewhere());
+            if (item.message() instanceof EntityReply reply) added.setReply(toReply(reply));
+            else added.setCommand(CommandEnvelopes.of((EntityCommand) item.message()));
+            proto.addItems(added);
+        }
+        return proto.build();
+    }
+
+    private CallBatch fromProto(CommandBatch batch) {
+        var items = new ArrayList<CallBatch.Item>(batch.getItemsCount());
+        for (var item : batch.getItemsList()) {
+            var message = item.hasCommand() ? fromEnvelope(item.getCommand()) : fromReply(item.getReply());
+            items.add(new CallBatch.Item(item.getNumber(), message, item.getIsElsewhere()));
+        }
+        return new CallBatch(items);
     }
 
     private static MessageLite toProto(HeadWatch watch) {

@@ -8,10 +8,8 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
-import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.ownership.Ownership;
-import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.NodeName;
@@ -24,13 +22,11 @@ import dev.parvi.sharding.explain.RecentCommands;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
@@ -54,23 +50,18 @@ public final class ShardedEntities implements EntityClient {
 
     private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
 
-    /** Pekko keeps the reply address of an attempt this much longer than the attempt lasts. */
-    private static final long REPLY_ADDRESS_MILLIS = 100;
-
     private final ActorSystem system;
     private final ShardingSettings settings;
     private final NodeEntities node;
     private final Map<String, ActorRef> regions;
-    private final Deadlines attempts;
-    private final LocalQueries queries;
+    private final CommandRoutes routes;
 
     private ShardedEntities(ActorSystem system, NodeEntities node, Map<String, ActorRef> regions, Deadlines attempts) {
         this.system = system;
         this.settings = node.settings();
         this.node = node;
         this.regions = regions;
-        this.attempts = attempts;
-        this.queries = new LocalQueries(node, attempts, system.dispatchers().lookup(EntityActor.DISPATCHER));
+        this.routes = new CommandRoutes(system, node, regions, attempts);
     }
 
     /**
@@ -108,7 +99,9 @@ public final class ShardedEntities implements EntityClient {
                         BackgroundTask.guarded("command-deadlines", () -> attempts.endLate(System.nanoTime())),
                         system.dispatcher());
         system.actorOf(DeadLetterResponder.props(attempts));
-        return new ShardedEntities(system, node, regions, attempts);
+        var started = new ShardedEntities(system, node, regions, attempts);
+        started.routes.listen();
+        return started;
     }
 
     private static <S extends Message, E extends Message> ActorRef startRegion(
@@ -133,14 +126,7 @@ public final class ShardedEntities implements EntityClient {
 
     @Override
     public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
-        var now = System.nanoTime();
-        var entity = node.direct(command, now);
-        if (entity != null && command.method().isQuery() && !command.hasFinalOutcome()) {
-            var answer = queries.ask(
-                    command, entity, now, now + settings.attemptTimeout().toNanos());
-            if (answer != null) return answer;
-        }
-        return ask(command, entity);
+        return routes.ask(command);
     }
 
     /** Returns the stored state of an entity in the memory of this node, whether the node still owns it or not. */
@@ -166,62 +152,12 @@ public final class ShardedEntities implements EntityClient {
 
     /** Sends the command through the shard region, even if the entity is on this node. A reply proves that messages are delivered. */
     public CompletableFuture<CommandOutcome> askThroughShard(EntityCommand command) {
-        return ask(command, null);
+        return routes.askThroughShard(command);
     }
 
     /** Completes with the types for which this node cannot find shards. The time limit applies to each of two requests. */
     public CompletableFuture<List<String>> unroutedTypes(Duration timeout) {
         return new Registrations(system, regions).missing(timeout);
-    }
-
-    private CompletableFuture<CommandOutcome> ask(EntityCommand command, @Nullable LiveEntity entity) {
-        var region = regions.get(command.type().name());
-        if (region == null) return notServing("this node does not run entities of type " + command.type());
-        var left = Duration.between(Instant.now(), command.deadline());
-        if (left.isNegative() || left.isZero()) return notServing("the deadline passed before the command was sent");
-        var timeout = left.compareTo(settings.attemptTimeout()) < 0 ? left : settings.attemptTimeout();
-        var now = System.nanoTime();
-        var attempt = Attempt.begin(attempts, command, now + timeout.toNanos());
-        if (entity == null) send(attempt, region);
-        else entity.actor().tell(new TimedCommand(command, now, callerOf(attempt, region)), ActorRef.noSender());
-        return attempt.answer();
-    }
-
-    /** Returns the receiver of a direct call. It leaves the thread of the entity, because the callbacks of the caller may take long. */
-    private Consumer<CommandOutcome> callerOf(Attempt attempt, ActorRef region) {
-        return outcome -> system.dispatcher().execute(() -> {
-            if (outcome != DeadLetterResponder.MOVES) attempt.complete(outcome);
-            else if (!attempt.answer().isDone()) send(attempt, region);
-        });
-    }
-
-    private void send(Attempt attempt, ActorRef region) {
-        var leftMillis = Math.max(0, attempt.endNanos() - System.nanoTime()) / 1_000_000;
-        Patterns.ask(region, attempt.command(), leftMillis + REPLY_ADDRESS_MILLIS)
-                .onComplete(
-                        result -> {
-                            if (result.isSuccess()) onReply(attempt, (EntityReply) result.get());
-                            else attempt.end(attempt.command().entity() + " did not answer in time");
-                            return Done.done();
-                        },
-                        system.dispatcher());
-    }
-
-    private void onReply(Attempt attempt, EntityReply reply) {
-        var outcome = outcome(attempt.command(), reply);
-        if (outcome == DeadLetterResponder.REPLY_TOO_LONG) readOutcome(attempt);
-        else attempt.complete(outcome);
-    }
-
-    /** Reads the outcome from the store, because the reply is too long to be sent between nodes. */
-    private void readOutcome(Attempt attempt) {
-        var command = attempt.command();
-        node.archive()
-                .find(command.entity(), command.idempotencyKey(), command.origin())
-                .whenComplete((found, failure) -> attempt.complete(
-                        failure == null && found.isPresent()
-                                ? CommandPipeline.recorded(command, found.get())
-                                : DeadLetterResponder.REPLY_TOO_LONG));
     }
 
     /**
@@ -294,17 +230,6 @@ public final class ShardedEntities implements EntityClient {
     /** Returns the entity counters of this node. */
     public EntityCounts counts() {
         return node.counts();
-    }
-
-    private static CompletableFuture<CommandOutcome> notServing(String reason) {
-        return CompletableFuture.completedFuture(new NotServing(reason));
-    }
-
-    private static CommandOutcome outcome(EntityCommand command, EntityReply reply) {
-        if (reply.id().equals(command.id())
-                && reply.type().equals(command.type().name())) return reply.outcomeOf(command);
-        return new OutcomeUnknown(
-                "asked " + command.entity() + ", but " + new EntityName(reply.type(), reply.id()) + " answered");
     }
 
     /** Provides the diagnostic data of this node. */

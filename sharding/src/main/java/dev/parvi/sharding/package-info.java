@@ -14,6 +14,10 @@
  * seem idle. If the entity has just stopped, the message is returned and sent through the shard. Commands of callers that do not wait for a
  * reply may overtake each other. {@code LocalQueries} answers queries from the last stored state in a separate task: in the task of the
  * HTTP server, a query that never ends would block its connection.
+ *
+ * <p><b>Calls to other nodes.</b> A reply through the region names the node that sent it. Later commands for that shard go straight to
+ * this node, in batches ({@code RemoteCalls}), and it calls the entity as it does for its own callers. A wrong guess only costs a detour
+ * through its region. Nodes of earlier releases do not name themselves, so they get no batches.
  */
 @NullMarked
 package dev.parvi.sharding;

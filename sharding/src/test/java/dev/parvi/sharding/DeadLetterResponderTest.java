@@ -12,6 +12,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
@@ -115,6 +116,28 @@ class DeadLetterResponderTest {
         var rejection = (Rejection) expectOutcome();
         assertThat(rejection.code()).isEqualTo(Rejection.Code.NOT_FOUND);
         assertThat(rejection.message()).hasSize(1_000);
+    }
+
+    @Test
+    void each_command_of_a_lost_batch_is_answered_as_not_executed() {
+        var reply = new EntityReply("ledger", "b", "Add", DeadLetterResponder.MOVES);
+        var lost = List.of(new CallBatch.Item(1, reply), new CallBatch.Item(2, command("a", "Add", 1, "k")));
+        SYSTEM.deadLetters().tell(new CallBatch(lost), asker.getRef());
+
+        assertThat(asker.expectMsgClass(SOON, CallBatch.class).items())
+                .containsExactly(
+                        new CallBatch.Item(2, new EntityReply("ledger", "a", "Add", DeadLetterResponder.MOVES)));
+    }
+
+    @Test
+    void a_reply_in_a_batch_that_is_too_long_is_replaced_by_a_shorter_one() {
+        var done = new CommandOutcome.Completed(1, Total.getDefaultInstance(), false);
+        var item = new CallBatch.Item(7, new EntityReply("ledger", "a", "Add", done));
+        publishOversized(new CallBatch(List.of(item)), ActorRef.noSender(), asker.getRef());
+
+        assertThat(asker.expectMsgClass(SOON, CallBatch.class).items())
+                .containsExactly(new CallBatch.Item(
+                        7, new EntityReply("ledger", "a", "Add", DeadLetterResponder.REPLY_TOO_LONG)));
     }
 
     private static void publishOversized(Object message, ActorRef sender, ActorRef recipient) {

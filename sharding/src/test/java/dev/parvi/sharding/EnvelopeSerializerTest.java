@@ -57,14 +57,14 @@ class EnvelopeSerializerTest {
         var ofClient = LedgerCommands.command("a", "Take", 5, "k1", -1, Instant.EPOCH);
         var ofConsumer = ofClient.withOrigin(Origin.ofEvent("steps", 1, "ledger/s"));
         var rejection = Rejection.of(Rejection.Code.FAILED_PRECONDITION, "too low");
-        var earlier = (EntityReply) overTheWire(new EntityReply("ledger", "a", "Take", rejection, false));
+        var earlier = (EntityReply) overTheWire(new EntityReply("ledger", "a", "Take", rejection, false, ""));
         var current = (EntityReply) overTheWire(new EntityReply("ledger", "a", "Take", rejection));
 
         assertThat(overTheWire(ofConsumer)).isEqualTo(ofConsumer);
         assertThat(earlier.outcomeOf(ofConsumer)).isInstanceOf(OutcomeUnknown.class);
         for (var isStored : new boolean[] {false, true}) {
             var reply = new CommandOutcome.Completed(1, Total.getDefaultInstance(), isStored);
-            assertThat(new EntityReply("ledger", "a", "Take", reply, false).outcomeOf(ofConsumer) == reply)
+            assertThat(new EntityReply("ledger", "a", "Take", reply, false, "").outcomeOf(ofConsumer) == reply)
                     .isEqualTo(isStored);
         }
         assertThat(earlier.outcomeOf(ofClient)).isInstanceOf(Rejection.class);
@@ -78,7 +78,7 @@ class EnvelopeSerializerTest {
 
         assertThat(overTheWire(deletion)).isEqualTo(deletion);
         assertThat(overTheWire(new EntityReply("ledger", "a", ".Delete", done)))
-                .isEqualTo(new EntityReply("ledger", "a", ".Delete", done));
+                .isEqualTo(new EntityReply("ledger", "a", ".Delete", done, true, "pekko://wire"));
     }
 
     @Test

@@ -4,7 +4,6 @@ import static dev.parvi.entity.LedgerCommands.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandOutcome.Completed;
 import dev.parvi.entity.EntityCommand;
@@ -12,18 +11,15 @@ import dev.parvi.entity.Ledger;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Total;
-import dev.parvi.entity.ownership.Ownership;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,35 +27,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests all of sharding in a single-node cluster. */
 class ShardedEntitiesTest {
-    private static final ActorSystem SYSTEM = ActorSystem.create(
-            "sharded",
-            ConfigFactory.parseString("""
-                            pekko {
-                              loglevel = WARNING
-                              actor { provider = cluster, allow-java-serialization = off }
-                              remote.artery.canonical { hostname = 127.0.0.1, port = 0 }
-                              cluster { jmx.enabled = off, sharding.passivation.default-idle-strategy.idle-entity.interval = 100ms }
-                              persistence.journal.plugin = "pekko.persistence.journal.inmem"
-                              persistence.snapshot-store.plugin = "pekko.persistence.no-snapshot-store"
-                            }
-                            parvi.sharding { attempt-timeout = 20s, passivate-after = 1s, live-entities-max = 1000, snapshot-every = 1000000 }
-                            """)
-                    .withFallback(ConfigFactory.defaultReference())
-                    .resolve());
-    private static final ShardedEntities ENTITIES = start();
-
-    private static ShardedEntities start() {
-        var cluster = Cluster.get(SYSTEM);
-        cluster.join(cluster.selfAddress());
-        return ShardedEntities.start(
-                SYSTEM,
-                List.of(new Ledger()),
-                ShardingSettings.from(SYSTEM.settings().config()),
-                (entity, key) -> CompletableFuture.completedFuture(Optional.empty()),
-                WithoutConsumers.STORE,
-                Ownership.ALWAYS,
-                () -> 0);
-    }
+    private static final ActorSystem SYSTEM = LedgerNodes.system("""
+            pekko.cluster.sharding.passivation.default-idle-strategy.idle-entity.interval = 100ms
+            parvi.sharding { passivate-after = 1s, live-entities-max = 1000 }
+            """);
+    private static final ShardedEntities ENTITIES = LedgerNodes.join(SYSTEM, SYSTEM, List.of(new Ledger()));
 
     @BeforeAll
     static void waitUntilItServes() {
@@ -181,16 +153,14 @@ class ShardedEntitiesTest {
 
     @Test
     void a_type_that_the_node_does_not_run_is_not_served() {
-        var nobody = ShardedEntities.start(
-                SYSTEM,
-                List.of(),
-                ShardingSettings.from(SYSTEM.settings().config()),
-                (entity, key) -> CompletableFuture.completedFuture(Optional.empty()),
-                WithoutConsumers.STORE,
-                Ownership.ALWAYS,
-                () -> 0);
+        var empty = LedgerNodes.system("");
+        try {
+            var entities = LedgerNodes.join(empty, empty, List.of());
 
-        assertThat(nobody.ask(command("a", "Add", 1, "")).join()).isInstanceOf(NotServing.class);
+            assertThat(entities.ask(command("a", "Add", 1, "")).join()).isInstanceOf(NotServing.class);
+        } finally {
+            TestKit.shutdownActorSystem(empty);
+        }
     }
 
     private static CommandOutcome ask(String id, String method, long amount, String key) {

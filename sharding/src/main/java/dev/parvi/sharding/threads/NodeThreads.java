@@ -3,6 +3,7 @@ package dev.parvi.sharding.threads;
 import com.typesafe.config.Config;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -52,6 +53,13 @@ public final class NodeThreads extends WatchedThreads {
     public static void beforeCode() {
         var slot = CURRENT.get();
         if (slot != null && slot.next.getPlain() != null) slot.giveAway();
+    }
+
+    /** Runs the task after all tasks that are waiting now, and not ahead of them on this thread. */
+    public static void executeLast(Executor threads, Runnable task) {
+        var slot = CURRENT.get();
+        if (slot == null || slot.pool.getQueue().isEmpty()) threads.execute(task);
+        else slot.pool.enqueue(task);
     }
 
     private boolean host(Runnable entityTask, Slot slot) {

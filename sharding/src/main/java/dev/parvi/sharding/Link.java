@@ -1,0 +1,60 @@
+package dev.parvi.sharding;
+
+import java.util.ArrayList;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Collects the commands and replies for one other node, and sends them in batches. A batch never waits for a timer: it has what was added
+ * while the threads of the node were busy with earlier tasks. This class is thread-safe.
+ */
+final class Link {
+    /** Half of the smallest frame that nodes accept. A longer item is sent alone. */
+    private static final int BYTES_MAX = 128 * 1024;
+
+    private final Queue<CallBatch.Item> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isDue = new AtomicBoolean();
+    private final Executor threads;
+    private final Consumer<CallBatch> receiver;
+
+    private volatile boolean isClosed;
+
+    Link(Executor threads, Consumer<CallBatch> receiver) {
+        this.threads = threads;
+        this.receiver = receiver;
+    }
+
+    /** Marks the node as one that gets no new commands. Replies are still sent. */
+    void close() {
+        isClosed = true;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    void send(CallBatch.Item item) {
+        waiting.add(item);
+        if (!isDue.get() && isDue.compareAndSet(false, true)) threads.execute(this::flush);
+    }
+
+    private void flush() {
+        isDue.set(false);
+        var items = new ArrayList<CallBatch.Item>();
+        var bytes = 0L;
+        for (var item = waiting.poll(); item != null; item = waiting.poll()) {
+            var more = item.bytes();
+            if (bytes + more > BYTES_MAX && !items.isEmpty()) {
+                receiver.accept(new CallBatch(items));
+                items = new ArrayList<>();
+                bytes = 0;
+            }
+            items.add(item);
+            bytes += more;
+        }
+        if (!items.isEmpty()) receiver.accept(new CallBatch(items));
+    }
+}
