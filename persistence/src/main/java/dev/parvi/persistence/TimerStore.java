@@ -20,6 +20,14 @@ public interface TimerStore extends Schedule {
     CompletableFuture<AppendResult> change(Append append, List<Change> changes);
 
     /**
+     * Makes sure that a timer which a copy has set will be due. A store may hide a timer that was cancelled and then set again with the same
+     * revision and time. It then becomes due a few milliseconds later. No worker of the owner may run.
+     */
+    default CompletableFuture<Void> revive(String owner, Timer timer) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
      * Returns a page of all timers of an owner, in an order that depends on the store. A page with fewer than {@code max} is the last. A timer that
      * exists during all reads appears at least once.
      *

@@ -10,6 +10,7 @@ import dev.parvi.entity.delivery.Schedule.Postponement;
 import dev.parvi.entity.delivery.Schedule.Timer;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventLog.Fenced;
+import dev.parvi.persistence.transfer.TimerBlocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -171,6 +172,24 @@ abstract class TimerConformance extends EntityWalkConformance {
 
         for (var max : List.of(1, 2, 100))
             assertThat(paged(OWNER, max)).containsExactlyInAnyOrder(postponed.at(SOON + 5_000), replacement, kept);
+    }
+
+    @Test
+    void timers_are_due_after_a_copy_that_was_interrupted_between_their_blocks() {
+        var first = timer("a", "end", 1, 1_000);
+        var second = timer("b", "end", 1, 2_000);
+        var blocks = new TimerBlocks(store, "ends");
+        for (var attempt = 0; attempt < 3; attempt++) {
+            blocks.store(true, first);
+            blocks.store(true, first);
+            blocks.store(false, second);
+
+            var due = due(2_100);
+            assertThat(due).extracting(Timer::command).containsExactly(first.command(), second.command());
+            assertThat(due.get(1).timeMillis()).isGreaterThanOrEqualTo(second.timeMillis());
+        }
+        get(store.timers().remove(OWNER, due(2_100)));
+        assertThat(paged(OWNER, 10)).isEmpty();
     }
 
     private List<Timer> paged(String owner, int max) {

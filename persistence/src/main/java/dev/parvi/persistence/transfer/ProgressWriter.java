@@ -50,12 +50,15 @@ final class ProgressWriter {
                     timer.getRevision(),
                     timer.getTimeMillis(),
                     timer.getCommand()));
+        var all = List.copyOf(wanted);
         for (var timers : StoreRetries.all(
                 block.getReplacedList(), entity -> target.timers().of(log.name(), entity)))
             for (var timer : timers) if (!wanted.remove(timer)) changes.add(cancellation(timer));
         // Cassandra orders the changes of one revision by their appends.
         change(log, changes);
         change(log, wanted.stream().map(Change::set).toList());
+        for (var part : StoreRetries.inParts(all))
+            StoreRetries.all(part, timer -> target.timers().revive(log.name(), timer));
     }
 
     private void cancelAll(PositionLog log) {

@@ -93,6 +93,25 @@ final class Timers implements TimerStore {
         return send(cql.set(owner, timer, number), cql.addTime(owner, timer));
     }
 
+    /** The deletion of a row by time hides every later write of that row, so the timer gets the first time that was not deleted. */
+    @Override
+    public CompletableFuture<Void> revive(String owner, Timer timer) {
+        return hasTime(owner, timer)
+                .thenCompose(isDue -> isDue ? CompletableFuture.completedFuture(null) : addFirstFreeTime(owner, timer));
+    }
+
+    private CompletableFuture<Void> addFirstFreeTime(String owner, Timer timer) {
+        return requests.send(cql.addTime(owner, timer))
+                .thenCompose(added -> hasTime(owner, timer))
+                .thenCompose(isDue -> isDue
+                        ? CompletableFuture.completedFuture(null)
+                        : addFirstFreeTime(owner, timer.at(timer.timeMillis() + 1)));
+    }
+
+    private CompletableFuture<Boolean> hasTime(String owner, Timer timer) {
+        return requests.send(cql.findTime(owner, timer)).thenApply(rows -> rows.one() != null);
+    }
+
     /** The other process may have moved the limit. */
     @Override
     public void recover(String owner) {
@@ -175,9 +194,7 @@ final class Timers implements TimerStore {
                 row.getLong("revision"),
                 row.getLong("time"),
                 ByteString.EMPTY);
-        var again = isExact
-                ? requests.send(cql.findTime(owner, found)).thenApply(rows -> rows.one() != null)
-                : CompletableFuture.completedFuture(true);
+        var again = isExact ? hasTime(owner, found) : CompletableFuture.completedFuture(true);
         return find(owner, found.entity(), found.name())
                 .thenCompose(stored -> stored.filter(timer ->
                                 timer.revision() == found.revision() && timer.timeMillis() <= found.timeMillis())
