@@ -1,5 +1,6 @@
 package dev.parvi.entity;
 
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ public final class Rejection extends RuntimeException implements CommandOutcome 
 
     /** Creates a rejection because of one field of the request, named as in the {@code .proto} file. */
     public static Rejection ofField(Code code, String field, String message) {
-        return new Rejection(code, message, field, null);
+        return new Rejection(code, message, Objects.requireNonNullElse(field, ""), null);
     }
 
     /** Creates a rejection with its cause. The cause is written to the node's log and never sent to a caller. */

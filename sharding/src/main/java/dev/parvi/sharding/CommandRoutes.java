@@ -24,6 +24,9 @@ final class CommandRoutes implements RemoteCalls.Local {
     /** Pekko keeps the reply address of an attempt this much longer than the attempt lasts. */
     private static final long REPLY_ADDRESS_MILLIS = 100;
 
+    /** Part of Pekko's failure for a message that was not sent, because its receiver had stopped. Its type is that of a timeout. */
+    private static final String TERMINATED = "had already been terminated";
+
     private final ActorSystem system;
     private final NodeEntities node;
     private final Map<String, ActorRef> regions;
@@ -139,6 +142,9 @@ final class CommandRoutes implements RemoteCalls.Local {
                 .onComplete(
                         result -> {
                             if (result.isSuccess()) receiver.accept((EntityReply) result.get());
+                            else if (String.valueOf(result.failed().get().getMessage())
+                                    .contains(TERMINATED))
+                                receiver.accept(EntityReply.to(command, DeadLetterResponder.MOVES));
                             return Done.done();
                         },
                         system.dispatcher());

@@ -278,6 +278,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private Decision run(PendingCommand pending) {
+        NodeThreads.beforeCode();
         node.running().onBegun(pending);
         try {
             return pipeline.decide(pending.command(), now());

@@ -15,7 +15,7 @@ final class Link {
     /** Half of the smallest frame that nodes accept. A longer item is sent alone. */
     private static final int BYTES_MAX = 128 * 1024;
 
-    private final Queue<CallBatch.Item> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Sized> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDue = new AtomicBoolean();
     private final Executor threads;
     private final Consumer<CallBatch> receiver;
@@ -37,24 +37,26 @@ final class Link {
     }
 
     void send(CallBatch.Item item) {
-        waiting.add(item);
+        waiting.add(new Sized(item, item.bytes()));
         if (!isDue.get() && isDue.compareAndSet(false, true)) threads.execute(this::flush);
     }
 
-    private void flush() {
+    private synchronized void flush() {
         isDue.set(false);
         var items = new ArrayList<CallBatch.Item>();
         var bytes = 0L;
-        for (var item = waiting.poll(); item != null; item = waiting.poll()) {
-            var more = item.bytes();
-            if (bytes + more > BYTES_MAX && !items.isEmpty()) {
+        for (var next = waiting.poll(); next != null; next = waiting.poll()) {
+            if (bytes + next.bytes() > BYTES_MAX && !items.isEmpty()) {
                 receiver.accept(new CallBatch(items));
                 items = new ArrayList<>();
                 bytes = 0;
             }
-            items.add(item);
-            bytes += more;
+            items.add(next.item());
+            bytes += next.bytes();
         }
         if (!items.isEmpty()) receiver.accept(new CallBatch(items));
     }
+
+    /** The sender's thread measures an item, so that a malformed one fails there and not with its whole batch. */
+    private record Sized(CallBatch.Item item, int bytes) {}
 }

@@ -2,6 +2,7 @@ package dev.parvi.sharding;
 
 import static dev.parvi.entity.LedgerCommands.command;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.parvi.entity.Amount;
@@ -9,6 +10,7 @@ import dev.parvi.entity.CommandOutcome.Completed;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Ledger;
+import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
 import java.io.NotSerializableException;
@@ -22,6 +24,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterAll;
@@ -145,6 +148,39 @@ class RemoteCallsTest {
             TestKit.shutdownActorSystem(first);
             TestKit.shutdownActorSystem(second);
         }
+    }
+
+    @Test
+    void a_node_whose_region_has_stopped_refuses_at_once() {
+        var system = LedgerNodes.system(SETTINGS);
+        try {
+            var entities = LedgerNodes.join(system, system, List.of(new Ledger()));
+            await().atMost(SOON).until(() -> readAll(entities));
+            var region = ClusterSharding.get(system).shardRegion(Ledger.TYPE.name());
+            var watcher = new TestKit(system);
+            watcher.watch(region);
+            system.stop(region);
+            watcher.expectTerminated(SOON, region);
+
+            assertThat(entities.ask(command("late", "Add", 1, "")).join()).isInstanceOf(NotServing.class);
+        } finally {
+            TestKit.shutdownActorSystem(system);
+        }
+    }
+
+    @Test
+    void a_malformed_command_fails_alone() {
+        var first = ofCaller.ask(command("beside-1", "Add", 1, ""));
+        assertThatThrownBy(() -> ofCaller.ask(withoutTrace(command("malformed", "Add", 1, ""))))
+                .isInstanceOf(NullPointerException.class);
+        var second = ofCaller.ask(command("beside-2", "Add", 1, ""));
+
+        assertThat(List.of(first.join(), second.join())).containsOnly(completed(1, 1));
+    }
+
+    @SuppressWarnings("NullAway")
+    private static EntityCommand withoutTrace(EntityCommand command) {
+        return command.withTrace(null);
     }
 
     private static boolean readAll(ShardedEntities entities) {
