@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -71,7 +72,7 @@ final class ClusterBench implements Callable<Integer> {
                 nodes.forEach(MeasuredNode::awaitReady);
                 load(new WrkRun(folder), nodes.get(0).url());
                 if (transfers > 0) transfer(nodes.get(0));
-                rest();
+                rest(server.transactions());
             } finally {
                 nodes.forEach(MeasuredNode::close);
             }
@@ -125,9 +126,10 @@ final class ClusterBench implements Callable<Integer> {
         }
     }
 
-    private void rest() throws InterruptedException {
+    private void rest(@Nullable LongSupplier transactions) throws InterruptedException {
         Thread.sleep(REST.toMillis());
         var servers = ProcessHandle.current().children().toList();
+        var before = transactions == null ? 0 : transactions.getAsLong();
         var all = ProcessorTime.withDescendants(servers);
         var own = processorTime();
         Thread.sleep(REST.toMillis());
@@ -136,6 +138,9 @@ final class ClusterBench implements Callable<Integer> {
         print(Measurement.of("idle, share of a core")
                 .with("nodes %", 100.0 * own.toMillis() / REST.toMillis())
                 .with("store %", 100.0 * all.minus(own).toMillis() / REST.toMillis()));
+        if (transactions != null)
+            print(Measurement.of("idle, transactions")
+                    .with("per s", (double) (transactions.getAsLong() - before) / REST.toSeconds()));
     }
 
     private Duration processorTime() {

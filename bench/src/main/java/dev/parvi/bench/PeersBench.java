@@ -28,8 +28,8 @@ final class PeersBench implements Callable<Integer> {
     @Option(
             names = "--peers",
             split = ",",
-            defaultValue = "parvi,postgres,redis,etcd,restate",
-            description = "The products (default: ${DEFAULT-VALUE}).")
+            defaultValue = "parvi,parvi-cluster,postgres,redis,etcd,restate",
+            description = "The products, of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private List<Product> products = List.of();
 
     @Option(

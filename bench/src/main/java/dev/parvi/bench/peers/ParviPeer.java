@@ -1,5 +1,8 @@
 package dev.parvi.bench.peers;
 
+import dev.parvi.persistence.cassandra.server.CassandraOptions;
+import dev.parvi.persistence.cassandra.server.CassandraOptions.CommitLogSync;
+import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.testkit.ProcessNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,6 +27,20 @@ final class ParviPeer {
                 "--set",
                 "parvi.persistence.auto-migrate=on");
         return start(processes, "parvi-postgres-" + nodes, nodes, settings);
+    }
+
+    /** All requests go to one of the nodes. Cassandra has one server. */
+    static Peer startOnCassandra(Processes processes, int nodes) throws IOException {
+        var durable = CassandraOptions.standard().withCommitLogSync(CommitLogSync.BATCH);
+        var servers = CassandraServers.start(1, processes.folder("cassandra"), durable, System.err::println);
+        processes.onClose(servers::close);
+        var contact = servers.contactPoint();
+        var settings = List.of(
+                "--store",
+                "cassandra://" + contact.getHostString() + ":" + contact.getPort(),
+                "--set",
+                "parvi.persistence.auto-migrate=on");
+        return start(processes, "parvi-cassandra", nodes, settings);
     }
 
     private static Peer start(Processes processes, String folder, int count, List<String> settings) throws IOException {

@@ -1,5 +1,6 @@
 package dev.parvi.bench.peers;
 
+import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.io.File;
 import java.io.IOException;
@@ -20,6 +21,11 @@ public enum Product {
             "",
             PostgresServer::missing,
             processes -> ParviPeer.startOnPostgres(processes, 3)),
+    PARVI_CASSANDRA(
+            "Three nodes on Cassandra",
+            "",
+            CassandraServers::missing,
+            processes -> ParviPeer.startOnCassandra(processes, 3)),
     POSTGRES("PostgreSQL", "", PostgresServer::missing, PostgresPeer::start),
     REDIS(
             "Redis",
@@ -31,11 +37,8 @@ public enum Product {
             "etcd cannot add: a command replaces the value.",
             () -> missing("etcd", "apt install etcd-server"),
             EtcdPeer::start),
-    RESTATE(
-            "Restate",
-            "",
-            () -> missing("restate-server", "npm install -g @restatedev/restate-server"),
-            RestatePeer::start);
+    RESTATE("Restate", "", Product::missingRestate, processes -> RestatePeer.start(processes, 1)),
+    RESTATE_CLUSTER("Three Restate nodes", "", Product::missingRestate, processes -> RestatePeer.start(processes, 3));
 
     private final String title;
     private final String note;
@@ -72,6 +75,10 @@ public enum Product {
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static String missingRestate() {
+        return missing("restate-server", "npm install -g @restatedev/restate-server");
     }
 
     private static String missing(String program, String installation) {
