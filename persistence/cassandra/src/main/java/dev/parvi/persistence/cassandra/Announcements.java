@@ -3,11 +3,7 @@ package dev.parvi.persistence.cassandra;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore.Slices;
-import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -26,17 +22,12 @@ final class Announcements {
     private final Epochs epochs;
     private final CassandraSettings settings;
     private final AtomicLong marks = new AtomicLong();
-    private final Queue<Settling> unsettled = new ConcurrentLinkedQueue<>();
-
-    /** By entity, the announcements that {@link #settle} is repeating. */
-    private final Map<String, CompletableFuture<Void>> repeated = new ConcurrentHashMap<>();
 
     Announcements(Requests requests, FeedCql cql, Epochs epochs, CassandraSettings settings) {
         this.requests = requests;
         this.cql = cql;
         this.epochs = epochs;
         this.settings = settings;
-        epochs.listen(this::settle);
     }
 
     /**
@@ -44,7 +35,7 @@ final class Announcements {
      * anew: with a recent one, an effect could get an earlier epoch than its cause on another node, and the end of an epoch would be no cut.
      */
     CompletableFuture<Long> announce(String entity, PartitionState tail) {
-        return epochs.read().thenCompose(seen -> afterRepeated(entity, seen)).thenCompose(seen -> {
+        return epochs.read().thenCompose(seen -> {
             // Events that other nodes stored under a later epoch are already announced there, and the epochs of a
             // history only grow.
             if (tail.epoch() >= seen.current()) return CompletableFuture.completedFuture(tail.epoch());
@@ -52,14 +43,9 @@ final class Announcements {
         });
     }
 
-    /** The announcements of an entity are stored in the order of its events, or {@link Feed#next} would pass one. */
-    private CompletableFuture<Epochs.Seen> afterRepeated(String entity, Epochs.Seen seen) {
-        var running = repeated.get(entity);
-        return running == null ? CompletableFuture.completedFuture(seen) : running.thenCompose(done -> epochs.read());
-    }
-
     /**
-     * Completes when the feed is certain to deliver the events that were stored from this revision on.
+     * Completes when the feed is certain to deliver the events that were stored from this revision on. The epoch is read anew here too:
+     * the clocks of a suspended machine would let an old one seem recent, and a later announcement could follow the effects of the append.
      *
      * @param epoch the epoch in which they were announced, 0 if it is unknown
      */
@@ -68,39 +54,18 @@ final class Announcements {
     }
 
     private CompletableFuture<Void> confirm(Stored stored, long epoch, long since) {
-        return epochs.recent()
+        return epochs.read()
                 .thenCompose(seen -> seen.finds(epoch)
                         ? CompletableFuture.completedFuture(0L)
                         : mark(seen, stored.entity, stored.revision, stored.bucket))
                 .handle((next, failure) -> {
-                    if (failure == null && next == 0) {
-                        unsettled.add(new Settling(stored, epoch, epochs.nanoTime()));
-                        return CompletableFuture.<Void>completedFuture(null);
-                    }
+                    if (failure == null && next == 0) return CompletableFuture.<Void>completedFuture(null);
                     if (System.nanoTime() - since > settings.resolveTimeout().toNanos())
                         return CompletableFuture.<Void>failedFuture(unconfirmed(stored, failure));
                     if (failure == null) return confirm(stored, next, since);
                     return Requests.after(PAUSE_MILLIS).thenCompose(paused -> confirm(stored, epoch, since));
                 })
                 .thenCompose(next -> next);
-    }
-
-    /**
-     * Checks acknowledged appends again, with an epoch that was read after they were stored. Both clocks may have stopped with the process,
-     * so that an outdated epoch was considered recent. In that case, the entity is announced again, although the caller already has its
-     * response.
-     */
-    private void settle(Epochs.Seen seen) {
-        for (var next = unsettled.peek();
-                next != null && next.storedNanos < seen.begun().nanos();
-                next = unsettled.peek()) {
-            unsettled.remove(next);
-            if (seen.finds(next.epoch)) continue;
-            var entity = next.stored.entity;
-            var confirmed = confirm(next.stored, next.epoch, System.nanoTime()).exceptionally(failure -> null);
-            var all = repeated.merge(entity, confirmed, (earlier, later) -> CompletableFuture.allOf(earlier, later));
-            var unused = all.thenRun(() -> repeated.remove(entity, all));
-        }
     }
 
     private CompletableFuture<Long> mark(Epochs.Seen seen, String entity, long revision, long bucket) {
@@ -116,7 +81,4 @@ final class Announcements {
     }
 
     private record Stored(String entity, long revision, long bucket) {}
-
-    /** An acknowledged append, and a time by which it was stored. */
-    private record Settling(Stored stored, long epoch, long storedNanos) {}
 }

@@ -161,34 +161,38 @@ final class CassandraAppends {
 
     /** Appends after this tail, which this store has recovered. */
     private CompletableFuture<Optional<AppendResult>> write(Append append, PartitionState tail) {
-        var written = tail.exists() && !tail.isFull(settings) ? add(append, tail) : begin(append, tail);
-        return written.thenCompose(after -> after.isPresent()
-                ? stored(append, after.get()).thenApply(Optional::of)
-                : CompletableFuture.completedFuture(Optional.empty()));
+        if (tail.exists() && !tail.isFull(settings)) return add(append, tail);
+        return begin(append, tail)
+                .thenCompose(after -> after.isPresent()
+                        ? confirm(append, after.get())
+                        : CompletableFuture.completedFuture(Optional.empty()));
     }
 
     /** Inserts the events without a condition. The append is acknowledged only after a check for fences. */
-    private CompletableFuture<Optional<PartitionState>> add(Append append, PartitionState tail) {
+    private CompletableFuture<Optional<AppendResult>> add(Append append, PartitionState tail) {
         return permit.check(append.entity())
                 .thenCompose(permitted -> announcements.announce(append.entity(), tail))
                 .thenCompose(epoch -> add(append, tail, epoch));
     }
 
-    private CompletableFuture<Optional<PartitionState>> add(Append append, PartitionState tail, long epoch) {
+    private CompletableFuture<Optional<AppendResult>> add(Append append, PartitionState tail, long epoch) {
         var entity = append.entity();
         var hold = fences.find(entity);
         // A reader of the feed may have taken over the entity meanwhile, with events that this append does not expect.
         if (hold == null || hold.tail() != tail) return CompletableFuture.completedFuture(Optional.empty());
         var after = tail.added(append, epoch);
-        return inDoubt(requests.send(cql.add(append, after)))
-                .thenCompose(added -> fences.check()
-                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new Uncertain(failure))))
-                .thenApply(checked -> {
-                    if (!fences.move(entity, hold, after))
-                        throw new Uncertain(new NotServing("another node has taken over " + entity));
-                    partitions.remember(entity, after);
-                    return Optional.of(after);
-                });
+        return inDoubt(requests.send(cql.add(append, after))).thenCompose(added -> {
+            // Both reads must begin after the insert, but need not wait for each other.
+            var confirmed = confirm(append, after);
+            return fences.check()
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new Uncertain(failure)))
+                    .thenCompose(checked -> {
+                        if (!fences.move(entity, hold, after))
+                            throw new Uncertain(new NotServing("another node has taken over " + entity));
+                        partitions.remember(entity, after);
+                        return confirmed;
+                    });
+        });
     }
 
     /** Makes the first append of a partition, after sealing the previous partition. */
@@ -225,10 +229,10 @@ final class CassandraAppends {
     }
 
     /** Confirms the announcement of an append that is stored in this partition, under the partition's epoch. */
-    private CompletableFuture<AppendResult> stored(Append append, PartitionState tail) {
+    private CompletableFuture<Optional<AppendResult>> confirm(Append append, PartitionState tail) {
         return announcements
                 .confirm(append.entity(), append.expectedRevision() + 1, tail.bucket(), tail.epoch())
-                .thenApply(confirmed -> new Appended(append.lastRevision()));
+                .thenApply(confirmed -> Optional.of(new Appended(append.lastRevision())));
     }
 
     private void forget(String entity) {

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,6 @@ final class Epochs {
     private final FeedCql cql;
     private final Clocks clocks;
     private final SingleFlight<Seen> reads;
-    private volatile Consumer<Seen> onRead = seen -> {};
     private volatile @Nullable Seen seen;
     private long since;
     private long sinceNanos;
@@ -54,12 +52,7 @@ final class Epochs {
         return reads.ask();
     }
 
-    /** Passes the result of every later read to the listener. */
-    void listen(Consumer<Seen> listener) {
-        onRead = listener;
-    }
-
-    /** Returns the last result if it is at most one increment behind. Otherwise, reads again. */
+    /** Returns the last result if the clocks show that it is at most one increment behind. They may have stopped, so no guarantee may depend on it. */
     CompletableFuture<Seen> recent() {
         var known = seen;
         return known != null && known.begun.isWithin(RECENT, clocks.now())
@@ -88,11 +81,7 @@ final class Epochs {
 
     private CompletableFuture<Seen> readNow() {
         var begun = clocks.now();
-        return requests.send(cql.findEpoch()).thenApply(rows -> {
-            var found = seen(rows, begun);
-            onRead.accept(found);
-            return found;
-        });
+        return requests.send(cql.findEpoch()).thenApply(rows -> seen(rows, begun));
     }
 
     private synchronized Seen seen(AsyncResultSet rows, Moment begun) {
@@ -105,11 +94,6 @@ final class Epochs {
         }
         seen = found;
         return found;
-    }
-
-    /** Returns the time of the clock that also measures when a read began. */
-    long nanoTime() {
-        return clocks.nanos().getAsLong();
     }
 
     /**
@@ -125,7 +109,7 @@ final class Epochs {
             return Math.max(first, current - OPEN);
         }
 
-        /** Returns whether the feed is certain to find an append that was announced in this epoch and is already stored. */
+        /** Returns whether the feed is certain to find an append that was announced in this epoch and was stored before this read began. */
         boolean finds(long epoch) {
             return epoch > 0 && current < epoch + OPEN;
         }

@@ -23,10 +23,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -54,20 +54,26 @@ final class ChangeFeedIT {
 
     /** Simulates a machine that is suspended and resumed: its last read of the epoch still seems recent. */
     @Test
-    void an_append_of_a_process_whose_clocks_stopped_with_it_is_announced_again() {
+    void an_append_of_a_process_whose_clocks_stopped_with_it_is_announced_again_before_its_effect() {
         var faults = new Faults();
         try (var halted = faults.open(url);
                 var store = OneNode.openFast(url)) {
             faults.halt();
             new StoreClient(halted).append("other", 0, "w", "one");
             faults.mayBeSent = new CompletableFuture<>();
-            var late = halted.append(appendOf("late", 0, "w", "late"));
+            var effect = halted.append(appendOf("late", 0, "w", "late"))
+                    .thenCompose(acknowledged -> store.append(appendOf("effect", 0, "w", "one")));
             get(faults.held);
             faults.holdsEpochReads = true;
             letEpochsPass(store, faults);
-            assertThat(get(late)).as("not detected yet").isEqualTo(new Appended(1));
+            get(effect.copy().completeOnTimeout(new Appended(1), 1, TimeUnit.SECONDS));
+            OneNode.moveEpoch(keyspace(), 1, 100);
             faults.goOn();
+
+            assertThat(get(effect)).isEqualTo(new Appended(1));
             awaitDelivered(store, "late 1");
+            assertThat(epochsOf("effect").getMin())
+                    .isGreaterThanOrEqualTo(epochsOf("late").getMax());
         }
     }
 
@@ -90,7 +96,8 @@ final class ChangeFeedIT {
             faults.goOn();
 
             assertThat(get(effect)).isEqualTo(new Appended(1));
-            assertThat(firstEpochOf("effect")).isGreaterThanOrEqualTo(firstEpochOf("cause"));
+            assertThat(epochsOf("effect").getMin())
+                    .isGreaterThanOrEqualTo(epochsOf("cause").getMin());
         }
     }
 
@@ -154,36 +161,11 @@ final class ChangeFeedIT {
         }
     }
 
-    /** An early delivery of the second event would otherwise pass the first. */
-    @Test
-    void an_append_waits_until_the_one_before_it_is_announced_again() {
-        var faults = new Faults();
-        try (var halted = faults.open(url);
-                var store = OneNode.openFast(url)) {
-            faults.halt();
-            new StoreClient(halted).append("other", 0, "w", "one");
-            faults.mayBeSent = new CompletableFuture<>();
-            var late = halted.append(appendOf("late", 0, "w", "late"));
-            get(faults.held);
-            faults.holdsEpochReads = true;
-            letEpochsPass(store, faults);
-            get(late);
-            faults.delaysNextMark.set(true);
-            faults.goOn();
-            await().atMost(TIMEOUT).untilFalse(faults.delaysNextMark);
-
-            new StoreClient(halted).append("late", 1, "w", "next");
-
-            assertThat(get(store.nextInFeed("late", cursor))).isEqualTo(1);
-        }
-    }
-
-    private long firstEpochOf(String entity) {
+    private LongSummaryStatistics epochsOf(String entity) {
         return OneNode.execute("SELECT epoch, entity FROM " + keyspace() + ".feed_mark").all().stream()
                 .filter(row -> entity.equals(row.getString("entity")))
                 .mapToLong(row -> row.getLong("epoch"))
-                .min()
-                .orElseThrow();
+                .summaryStatistics();
     }
 
     @Test
@@ -318,7 +300,6 @@ final class ChangeFeedIT {
         volatile CompletableFuture<Void> mayBeSent = CompletableFuture.completedFuture(null);
         volatile boolean isLastRequest;
         volatile boolean holdsEpochReads;
-        final AtomicBoolean delaysNextMark = new AtomicBoolean();
         private volatile boolean isSilent;
         private final CompletableFuture<Void> goesOn = new CompletableFuture<>();
         private volatile boolean isHalted;
@@ -362,19 +343,15 @@ final class ChangeFeedIT {
             return InterceptedSession.sending(real, request -> {
                 if (isSilent) return CompletableFuture.failedFuture(new IllegalStateException("cut off"));
                 if (request instanceof BatchStatement append) return late(append, real);
-                if (mentions(request, ".feed_mark(")
-                        && "late".equals(((BoundStatement) request).getString("entity"))
-                        && delaysNextMark.getAndSet(false))
-                    return Requests.after(2_000).thenCompose(paused -> real.executeAsync(request));
-                return holdsEpochReads && mentions(request, ".feed_epoch")
+                return holdsEpochReads && isReadOfEpoch(request)
                         ? goesOn.thenCompose(on -> real.executeAsync(request))
                         : real.executeAsync(request);
             });
         }
 
-        private static boolean mentions(Object statement, String text) {
+        private static boolean isReadOfEpoch(Object statement) {
             return statement instanceof BoundStatement bound
-                    && bound.getPreparedStatement().getQuery().contains(text);
+                    && bound.getPreparedStatement().getQuery().contains(".feed_epoch");
         }
 
         private CompletableFuture<AsyncResultSet> late(BatchStatement append, CqlSession real) {
