@@ -5,6 +5,7 @@ import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.ImportMark;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -87,6 +88,8 @@ public final class Positions {
                         position -> ConsumerPosition.newBuilder()
                                 .setCursor(cursor)
                                 .addAllRefused(position.getRefusedList())
+                                // The end of a delayed feed is before the events that were delivered early.
+                                .putAllAhead(toEnd ? position.getAheadMap() : Map.of())
                                 .build()));
     }
 

@@ -1,18 +1,31 @@
 package dev.parvi.persistence.delivery;
 
+import static dev.parvi.entity.LedgerCommands.command;
+import static dev.parvi.entity.LedgerCommands.deletion;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.entity.Ledger;
 import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.delivery.Positions;
 import dev.parvi.entity.delivery.Positions.Resolution;
+import dev.parvi.entity.delivery.Purger;
 import dev.parvi.entity.delivery.TransactionalConsumer;
 import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.util.Generations;
+import dev.parvi.persistence.transfer.Export;
+import dev.parvi.persistence.transfer.Import;
+import dev.parvi.persistence.transfer.Progress;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.HeldEntity;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Tests the delivery of hinted events while the feed holds all events back. */
@@ -142,6 +155,84 @@ class EarlyDeliveryTest {
         node.hint("s1").pass(0).add("s1", 1).hint("s1").pass(0);
 
         assertThat(node.received).containsExactly("s1/2");
+    }
+
+    /** Cassandra's feed has its end before the events of the last seconds. */
+    @Test
+    void a_reset_to_the_end_does_not_repeat_early_events() {
+        var end = node.store.feedEnd();
+        node.faults.put("feedEnd", arguments -> end);
+        node.start().add("s1", 1).hint("s1").pass(1);
+
+        new Positions(node.store()).reset(VirtualNode.CONSUMER, true).join();
+        node.pass(6).add("s1", 1);
+        passFeed();
+
+        assertThat(node.received).containsExactly("s1/1", "s1/2");
+    }
+
+    @Test
+    void an_export_has_the_early_events_as_handled_or_held() throws IOException {
+        node.reactions.put("s2/2", VirtualNode::fail);
+        node.add("s1", 1).add("s2", 1).start();
+        passFeed();
+        node.add("s1", 1).add("s2", 1).hint("s1").hint("s2").pass(0.5);
+        node.kill().add("s1", 1).add("s2", 1);
+
+        var file = new ByteArrayOutputStream();
+        new Export(node.events, "", Progress.silent()).to(file);
+        var copy = new VirtualNode();
+        new Import(copy.events, "", Progress.silent()).from("export", new ByteArrayInputStream(file.toByteArray()), 0);
+
+        assertThat(copy.start().pass(5).received).containsExactlyInAnyOrder("s1/3", "s2/2", "s2/3");
+    }
+
+    /** Snapshots of different times can have a position without the events that it lists. */
+    @Test
+    void after_a_restore_an_event_in_the_place_of_a_lost_early_one_is_delivered() {
+        node.start().add("s1", 1).hint("s1").pass(1).kill();
+        changePosition("s1", position -> position.putAhead("ledger/s1", 2));
+
+        new LedgerCopy(node.store, "s1").inGeneration(500_000).ask(command("s1", "Add", 1, ""));
+        node.start();
+        passFeed();
+
+        assertThat(node.received).containsExactly("s1/1", "s1/" + Generations.shown(2, 500_000));
+    }
+
+    /** Release {@code ea1f349} stores the cursor and the held entities of a position, but not its early events. */
+    @Test
+    void a_position_that_an_earlier_release_has_stored_again_loses_no_event() {
+        node.reactions.put("s1/2", VirtualNode::fail);
+        node.start().add("s1", 1).add("s1", 1).hint("s1").pass(0.5).kill().add("s1", 1);
+        changePosition("s1", ConsumerPosition.Builder::clearAhead);
+
+        node.reactions.clear();
+        node.received.clear();
+        node.start().hint("s1").pass(3);
+        passFeed();
+
+        assertThat(node.received).containsExactly("s1/2", "s1/3");
+    }
+
+    private void changePosition(String id, UnaryOperator<ConsumerPosition.Builder> change) {
+        var log = new PositionLog(node.store, VirtualNode.CONSUMER, node.store.workerOf("ledger/" + id));
+        var stored = log.read().join().orElseThrow();
+        assertThat(log.write(change.apply(stored.toBuilder()).build()).join()).isTrue();
+    }
+
+    @Test
+    void a_deleted_entity_is_purged_only_after_the_feed_and_a_late_hint_repeats_nothing() {
+        node.start().start(new Purger<>(Ledger.TYPE, node.store)).add("s1", 1).ask(deletion("s1", ""));
+        var delivered = List.copyOf(node.hint("s1").pass(30).received);
+        assertThat(delivered).startsWith("s1/1");
+        assertThat(node.store.read("ledger/s1", 1, 2, 2).join()).hasSize(2);
+
+        isFeedOpen = true;
+        node.pass(30).kill().start().hint("s1", 1).hint("s1", 2).pass(1);
+
+        assertThat(node.store.read("ledger/s1", 1, 2, 2).join()).hasSize(1);
+        assertThat(node.received).isEqualTo(delivered);
     }
 
     @Test
