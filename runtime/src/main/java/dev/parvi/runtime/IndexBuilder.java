@@ -24,6 +24,10 @@ import org.apache.pekko.cluster.MemberStatus;
  */
 final class IndexBuilder {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** Only the start of a node makes a complete index incomplete again. */
+    private static final Duration INTERVAL_IF_COMPLETE = Duration.ofSeconds(5);
+
     private static final String ROLE = "indexes-";
 
     private final Cluster cluster;
@@ -32,6 +36,7 @@ final class IndexBuilder {
     private final List<Entity<?, ?>> entities;
     private final EntitySnapshots snapshots;
     private boolean isDeclared;
+    private long nextReadNanos = System.nanoTime();
 
     private IndexBuilder(
             Cluster cluster,
@@ -74,8 +79,10 @@ final class IndexBuilder {
             StoredIndexes.declare(store, entities);
             isDeclared = true;
         }
-        if (!isChosen()) return;
+        if (!isChosen() || System.nanoTime() - nextReadNanos < 0) return;
         var state = StoredIndexes.read(store).get();
+        if (entities.stream().noneMatch(state::needsBuild))
+            nextReadNanos = System.nanoTime() + INTERVAL_IF_COMPLETE.toNanos();
         BooleanSupplier afterPage = () -> {
             onProgress.run();
             return isChosen();

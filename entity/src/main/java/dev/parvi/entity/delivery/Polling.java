@@ -55,6 +55,8 @@ final class Polling {
     long nextRead(long since, boolean mayRest) {
         if (isHinted) return since;
         if (missedAt >= 0) return since + Math.max(2, readAt - missedAt);
-        return since + (mayRest && since - activeAt >= ACTIVE_MILLIS ? QUIET_MILLIS : USUAL_MILLIS);
+        var interval = mayRest && since - activeAt >= ACTIVE_MILLIS ? QUIET_MILLIS : USUAL_MILLIS;
+        // The workers of a node read at the same moments, so that a store can answer them with one query.
+        return since - since % interval + interval;
     }
 }

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one worker with the clocks of this node, until it is stopped. */
 final class WorkerThread implements WorkerHost, Runnable {
+    /** All workers have the same uptime, so that they poll at the same moments. */
+    private static final long ORIGIN_NANOS = System.nanoTime();
+
     private final Shared shared;
     private final EventConsumer<?> consumer;
     private final IntSupplier deliveriesMax;
@@ -82,11 +85,10 @@ final class WorkerThread implements WorkerHost, Runnable {
 
     @Override
     public void run() {
-        var begun = System.nanoTime();
         try (observer) {
             while (true) {
                 if (isStopped) worker.stop();
-                var uptime = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+                var uptime = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ORIGIN_NANOS);
                 var next = advance(new Tick(System.currentTimeMillis(), uptime));
                 if (worker.hasEnded()) return;
                 if (wakeUps.tryAcquire(next - uptime, TimeUnit.MILLISECONDS)) wakeUps.drainPermits();

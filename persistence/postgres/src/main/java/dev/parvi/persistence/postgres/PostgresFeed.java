@@ -7,8 +7,8 @@ import dev.parvi.persistence.EventStore.FeedPage;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.persistence.FeedTail;
 import dev.parvi.persistence.RecordChecksum;
+import dev.parvi.persistence.postgres.RecentEvents.Key;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
@@ -41,31 +40,29 @@ final class PostgresFeed {
     private static final int SLICE_BYTE = Long.BYTES - 1;
 
     private final PostgresUrl url;
-    private final FeedTail tail;
+    private final FeedDelay delay;
     private final PostgresReads reads;
     private final PreparedStatement findOrigin;
     private final PreparedStatement findSnapshot;
     private final PreparedStatement findRows;
-    private final PreparedStatement findTypes;
+    private final PreparedStatement findKeys;
+    private final PreparedStatement findListed;
     private final PreparedStatement findLast;
+    private final PreparedStatement findLastBelow;
     private final PreparedStatement findNumbered;
     private final PreparedStatement findLocking;
     /** The server's identifier, set after the check that the labels belong to its transactions. */
     private String system = "";
-    /** The horizon at which all remaining events wait, and since when. */
-    private long heldUpAt;
 
-    private long heldUpNanos;
-
-    PostgresFeed(Connection connection, PostgresUrl url, FeedTail tail, PostgresReads reads) throws SQLException {
+    PostgresFeed(Connection connection, PostgresUrl url, FeedDelay delay, PostgresReads reads) throws SQLException {
         this.url = url;
-        this.tail = tail;
+        this.delay = delay;
         this.reads = reads;
         findOrigin = connection.prepareStatement(Relabelling.FIND_ORIGIN);
         findSnapshot = connection.prepareStatement("SELECT pg_snapshot_xmax(now)::text::bigint, running::text::bigint"
                 + " FROM pg_current_snapshot() AS now LEFT JOIN LATERAL pg_snapshot_xip(now) AS running ON true");
         findRows = connection.prepareStatement("SELECT event.revision, CASE WHEN wanted THEN event.writer END,"
-                + " CASE WHEN wanted THEN event.record END, event.checksum, event.xact::text::bigint, event.position, id"
+                + " CASE WHEN wanted THEN event.record END, event.checksum, id, event.xact::text::bigint, event.position"
                 + " FROM (SELECT * FROM event WHERE (xact, position) > (?::xid8, ?) AND xact < ?::xid8"
                 + " ORDER BY xact, position LIMIT ?) AS event,"
                 + " LATERAL (SELECT id, event.revision > deleted AND id >= ? AND id < ?"
@@ -73,11 +70,19 @@ final class PostgresFeed {
                 + ") BETWEEN ? AND ?) AS wanted FROM entity WHERE number = event.entity OFFSET 0) AS entity"
                 + " ORDER BY event.xact, event.position");
         findRows.setFetchSize(FETCH_SIZE);
-        findTypes = connection.prepareStatement("SELECT left(id, strpos(id, '/')), max(label), count(*)"
-                + " FROM (SELECT entity, xact::text::bigint AS label FROM event WHERE xact >= ?::xid8 AND xact < ?::xid8"
-                + " ORDER BY xact, position LIMIT " + (FeedTail.EVENTS_MAX + 1) + ") AS event,"
-                + " LATERAL (SELECT id FROM entity WHERE number = event.entity OFFSET 0) AS entity GROUP BY 1");
+        findKeys = connection.prepareStatement("SELECT event.xact::text::bigint, position, id, size"
+                + " FROM (SELECT xact, position, entity, octet_length(record) AS size FROM event"
+                + " WHERE (xact, position) > (?::xid8, ?) AND xact < ?::xid8 ORDER BY xact, position LIMIT " + ROWS_MAX
+                + ") AS event, LATERAL (SELECT id FROM entity WHERE number = event.entity OFFSET 0) AS entity"
+                + " ORDER BY event.xact, event.position");
+        findListed = connection.prepareStatement("SELECT revision, writer, record, checksum, id"
+                + " FROM unnest(?::bigint[], ?::bigint[]) WITH ORDINALITY AS listed(label, place, n),"
+                + " LATERAL (SELECT * FROM event WHERE xact = label::text::xid8 AND position = place OFFSET 0) AS event,"
+                + " LATERAL (SELECT id, deleted FROM entity WHERE number = event.entity OFFSET 0) AS entity"
+                + " WHERE revision > deleted ORDER BY n");
         findLast = connection.prepareStatement(FIND_LAST);
+        findLastBelow = connection.prepareStatement(
+                "SELECT xact::text::bigint AS label, position FROM event WHERE xact < ?::xid8 ORDER BY xact DESC, position DESC LIMIT 1");
         findNumbered = connection.prepareStatement("SELECT virtualtransaction, transactionid::text::bigint"
                 + " FROM pg_locks WHERE locktype = 'transactionid' AND mode = 'ExclusiveLock' AND granted");
         findLocking = connection.prepareStatement("SELECT virtualtransaction FROM pg_locks WHERE locktype = 'relation'"
@@ -89,23 +94,66 @@ final class PostgresFeed {
         requireOwnLabels();
         var from = Position.of(cursor, system);
         var wanted = new Wanted(slices, prefix, max);
-        var page = reads.inTransaction(() -> read(wanted, from, horizon(from, Set.of())));
+        var page = reads.inTransaction(() -> read(wanted, from, horizon(from, Set.of()).below));
         if (!page.isHeldUp) return page.found;
         var unrelated = unrelated();
-        var second = reads.inTransaction(() -> read(wanted, from, horizon(from, unrelated)));
+        var second = reads.inTransaction(() -> read(wanted, from, horizon(from, unrelated).below));
         return second.isHeldUp ? delayed(second) : second.found;
     }
 
     /** Each writer delays the events briefly, or for longer if its process is paused. */
     private FeedPage delayed(Page page) {
-        var now = System.nanoTime();
-        if (page.horizon != heldUpAt) {
-            heldUpAt = page.horizon;
-            heldUpNanos = now;
-        }
         var found = page.found;
-        var millis = TimeUnit.NANOSECONDS.toMillis(now - heldUpNanos);
-        return new FeedPage(found.events(), found.damaged(), found.next(), found.isLast(), millis);
+        return new FeedPage(
+                found.events(), found.damaged(), found.next(), found.isLast(), delay.millisAt(page.horizon));
+    }
+
+    /** Lists the next events of all entities, without their contents. */
+    Tail tail(Position from) throws SQLException {
+        requireOwnLabels();
+        var first = reads.inTransaction(() -> list(from, Set.of()));
+        if (!first.isHeldUp()) return first.toTail(system, 0);
+        var unrelated = unrelated();
+        var second = reads.inTransaction(() -> list(from, unrelated));
+        return second.toTail(system, second.isHeldUp() ? delay.millisAt(second.horizon.below) : 0);
+    }
+
+    private Listing list(Position from, Set<Integer> unrelated) throws SQLException {
+        var horizon = horizon(Position.START, unrelated);
+        var last = lastEvent();
+        var keys = new ArrayList<Key>();
+        if (!last.isAfter(from)) return new Listing(keys, horizon, false);
+        findKeys.setString(1, Long.toString(from.xact));
+        findKeys.setLong(2, from.position);
+        findKeys.setString(3, Long.toString(horizon.below));
+        try (var rows = findKeys.executeQuery()) {
+            while (rows.next())
+                keys.add(new Key(
+                        new Position(rows.getLong(1), rows.getLong(2)), PostgresReads.text(rows, 3), rows.getInt(4)));
+        }
+        return new Listing(keys, horizon, last.xact >= horizon.below);
+    }
+
+    /** Returns the page with the events at these positions, except those that were deleted. */
+    FeedPage fill(FeedPage empty, List<Position> positions) throws SQLException {
+        findListed.setObject(1, positions.stream().mapToLong(Position::xact).toArray());
+        findListed.setObject(2, positions.stream().mapToLong(Position::position).toArray());
+        var events = new ArrayList<StoredEvent>();
+        var damaged = new ArrayList<DamagedRecord>();
+        try (var rows = findListed.executeQuery()) {
+            while (rows.next()) add(rows, events, damaged);
+        }
+        return new FeedPage(events, damaged, empty.next(), empty.isLast(), empty.delayMillis());
+    }
+
+    /** Returns the position of the last event below the horizon. */
+    Position lastAvailable() throws SQLException {
+        requireOwnLabels();
+        var unrelated = unrelated();
+        return reads.inTransaction(() -> {
+            findLastBelow.setString(1, Long.toString(horizon(Position.START, unrelated).below));
+            return position(findLastBelow);
+        });
     }
 
     /**
@@ -115,7 +163,7 @@ final class PostgresFeed {
     String end() throws SQLException {
         requireOwnLabels();
         var unrelated = unrelated();
-        var end = reads.inTransaction(() -> Math.min(horizon(Position.START, unrelated), lastEvent().xact + 1));
+        var end = reads.inTransaction(() -> Math.min(horizon(Position.START, unrelated).below, lastEvent().xact + 1));
         return new Position(end, 0).toCursor(system);
     }
 
@@ -128,13 +176,10 @@ final class PostgresFeed {
     /** Returns whether the events with this label are below the horizon. */
     boolean hasPassed(long label) throws SQLException {
         var unrelated = unrelated();
-        return reads.inTransaction(() -> horizon(Position.START, unrelated)) > label;
+        return reads.inTransaction(() -> horizon(Position.START, unrelated).below) > label;
     }
 
-    private Page read(Wanted wanted, Position begin, long horizon) throws SQLException {
-        // The rest of a transaction that was read in part counts as unread.
-        var skipped = tail.skip(wanted.prefix, begin.xact, horizon, findTypes);
-        var from = skipped == begin.xact ? begin : new Position(skipped, 0);
+    private Page read(Wanted wanted, Position from, long horizon) throws SQLException {
         // The usual case of an idle reader. The server plans the query for the rows anew for each execution.
         var last = lastEvent();
         if (!last.isAfter(from))
@@ -149,7 +194,7 @@ final class PostgresFeed {
         try (var rows = findRows.executeQuery()) {
             while (!isFull && rows.next()) {
                 seen++;
-                reached = new Position(rows.getLong(5), rows.getLong(6));
+                reached = new Position(rows.getLong(6), rows.getLong(7));
                 if (rows.getString(2) != null) bytes += add(rows, events, damaged);
                 isFull = events.size() + damaged.size() == wanted.max || bytes > FeedPage.BYTES_MAX || seen == limit;
             }
@@ -180,7 +225,7 @@ final class PostgresFeed {
 
     /** Adds an event to the page and returns its size. */
     private long add(ResultSet rows, List<StoredEvent> events, List<DamagedRecord> damaged) throws SQLException {
-        var entity = PostgresReads.text(rows, 7);
+        var entity = PostgresReads.text(rows, 5);
         try {
             var event = reads.event(rows, entity, RecordChecksum.entityBytes(entity), rows.getLong(1));
             events.add(event);
@@ -191,22 +236,23 @@ final class PostgresFeed {
         }
     }
 
-    /** Returns the lowest id of a writer that may still commit, in the snapshot of the current transaction. */
-    private long horizon(Position from, Set<Integer> unrelated) throws SQLException {
-        var horizon = 0L;
+    /** Returns the horizon in the snapshot of the current transaction. */
+    private Horizon horizon(Position from, Set<Integer> unrelated) throws SQLException {
+        var horizon = Long.MAX_VALUE;
+        var unassigned = 0L;
         try (var rows = findSnapshot.executeQuery()) {
             while (rows.next()) {
-                // The first unassigned transaction id, which is the same in all rows.
-                if (horizon == 0) horizon = rows.getLong(1);
-                if (from.xact > rows.getLong(1))
+                // This column is the same in all rows.
+                unassigned = rows.getLong(1);
+                if (from.xact > unassigned)
                     throw new LostCursor(
                             from.toCursor(system),
-                            url + " is at transaction " + rows.getLong(1) + ", so it was reset to an earlier state");
+                            url + " is at transaction " + unassigned + ", so it was reset to an earlier state");
                 var running = rows.getLong(2);
                 if (!rows.wasNull() && !unrelated.contains((int) running)) horizon = Math.min(horizon, running);
             }
         }
-        return horizon;
+        return new Horizon(Math.min(horizon, unassigned), unassigned);
     }
 
     /**
@@ -228,7 +274,11 @@ final class PostgresFeed {
     }
 
     private Position lastEvent() throws SQLException {
-        try (var rows = findLast.executeQuery()) {
+        return position(findLast);
+    }
+
+    private static Position position(PreparedStatement query) throws SQLException {
+        try (var rows = query.executeQuery()) {
             return rows.next() ? new Position(rows.getLong(1), rows.getLong(2)) : Position.START;
         }
     }
@@ -245,6 +295,35 @@ final class PostgresFeed {
         }
     }
 
+    /**
+     * @param below the lowest id of a writer that may still commit
+     * @param unassigned the first transaction id that is not assigned yet
+     */
+    private record Horizon(long below, long unassigned) {}
+
+    /** @param isMoreBeyond whether further events wait for running transactions */
+    private record Listing(List<Key> events, Horizon horizon, boolean isMoreBeyond) {
+        boolean isHeldUp() {
+            return isMoreBeyond && events.isEmpty();
+        }
+
+        Tail toTail(String system, long delayMillis) {
+            var isLast = events.size() < ROWS_MAX && (events.isEmpty() || !isMoreBeyond);
+            return new Tail(events, system, horizon.unassigned, isLast, delayMillis);
+        }
+    }
+
+    /**
+     * The next events of all entities. The last two components are those of a {@link FeedPage}.
+     *
+     * @param unassigned the first transaction id that is not assigned yet
+     */
+    record Tail(List<Key> events, String system, long unassigned, boolean isLast, long delayMillis) {
+        boolean isFull() {
+            return events.size() == ROWS_MAX;
+        }
+    }
+
     /** The filter of a reader. */
     private record Wanted(Slices slices, String prefix, int max) {}
 
@@ -254,7 +333,7 @@ final class PostgresFeed {
     private record Page(FeedPage found, boolean isHeldUp, long horizon) {}
 
     /** A position in the order of the feed. */
-    record Position(long xact, long position) {
+    record Position(long xact, long position) implements Comparable<Position> {
         static final Position START = new Position(0, 0);
         private static final Pattern CURSOR = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})@(-?\\d+)");
 
@@ -268,7 +347,12 @@ final class PostgresFeed {
         }
 
         boolean isAfter(Position other) {
-            return xact > other.xact || (xact == other.xact && position > other.position);
+            return compareTo(other) > 0;
+        }
+
+        @Override
+        public int compareTo(Position other) {
+            return xact == other.xact ? Long.compare(position, other.position) : Long.compare(xact, other.xact);
         }
 
         String toCursor(String system) {

@@ -1,6 +1,5 @@
 package dev.parvi.persistence.postgres;
 
-import dev.parvi.persistence.FeedTail;
 import dev.parvi.persistence.postgres.PostgresConnections.Session;
 import dev.parvi.persistence.sql.ReaderPool;
 import java.sql.SQLException;
@@ -9,14 +8,16 @@ import org.jspecify.annotations.Nullable;
 /** The connection of a reader thread, opened when it is needed. */
 final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
     private final PostgresConnections connections;
-    private final FeedTail tail;
+    private final FeedDelay delay;
+    private final Runnable onConnected;
     private final boolean verifySnapshots;
     private @Nullable Session session;
     private @Nullable PostgresReads reads;
 
-    PostgresReader(PostgresConnections connections, FeedTail tail, boolean verifySnapshots) {
+    PostgresReader(PostgresConnections connections, FeedDelay delay, Runnable onConnected, boolean verifySnapshots) {
         this.connections = connections;
-        this.tail = tail;
+        this.delay = delay;
+        this.onConnected = onConnected;
         this.verifySnapshots = verifySnapshots;
     }
 
@@ -27,9 +28,8 @@ final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
         if (ready != null) return ready;
         var opened = connections.openReader();
         session = opened;
-        // The server may be another one, without the last events.
-        tail.clear();
-        ready = new PostgresReads(opened.connection, connections.url(), tail, verifySnapshots);
+        onConnected.run();
+        ready = new PostgresReads(opened.connection, connections.url(), delay, verifySnapshots);
         reads = ready;
         return ready;
     }

@@ -1,6 +1,5 @@
 package dev.parvi.persistence.postgres;
 
-import dev.parvi.persistence.FeedTail;
 import dev.parvi.persistence.sql.SqlReads;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,12 +20,13 @@ final class PostgresReads extends SqlReads {
     private final Connection connection;
     private final PostgresFeed feed;
 
-    PostgresReads(Connection connection, PostgresUrl url, FeedTail tail, boolean verifySnapshots) throws SQLException {
+    PostgresReads(Connection connection, PostgresUrl url, FeedDelay delay, boolean verifySnapshots)
+            throws SQLException {
         super(url, connection, verifySnapshots, DIALECT);
         this.connection = connection;
         findEvents.setFetchSize(FETCH_SIZE);
         findSnapshots.setFetchSize(1);
-        feed = new PostgresFeed(connection, url, tail, this);
+        feed = new PostgresFeed(connection, url, delay, this);
     }
 
     PostgresFeed feed() {

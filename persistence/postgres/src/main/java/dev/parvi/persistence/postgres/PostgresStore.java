@@ -1,6 +1,5 @@
 package dev.parvi.persistence.postgres;
 
-import dev.parvi.persistence.FeedTail;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.StoreThreads;
 import dev.parvi.persistence.sql.ReaderPool;
@@ -36,21 +35,29 @@ final class PostgresStore extends SqlStore<PostgresReads> {
     private final List<PostgresWriter> writers = new ArrayList<>();
     private final List<Thread> writerThreads = new ArrayList<>();
     private final ReaderPool<PostgresReads> readers;
+    private final SharedFeed feed;
 
     private PostgresStore(PostgresConnections connections, PersistenceSettings settings, PostgresTables.Fence fence) {
         super(WriteQueue.withLanes(settings, connections.settings().writers(), GROUP_BYTES_MAX));
         this.connections = connections;
-        var tail = new FeedTail();
-        var readers = Stream.generate(() -> new PostgresReader(connections, tail, settings.verifySnapshots()))
+        var delay = new FeedDelay();
+        var readers = Stream.generate(
+                        () -> new PostgresReader(connections, delay, this::onConnected, settings.verifySnapshots()))
                 .limit(connections.settings().readers())
                 .toList();
         this.readers = new ReaderPool<>(readers, settings.readerQueueMax());
+        this.feed = new SharedFeed(this.readers);
         for (var lane = 0; lane < connections.settings().writers(); lane++) {
             var writer = new PostgresWriter(queue.lane(lane), connections, fence, counters, roster);
             writers.add(writer);
             writerThreads.add(Daemons.of("parvi-store-writer-" + (lane + 1), writer));
         }
         writerThreads.forEach(Thread::start);
+    }
+
+    /** A new connection may be to another server, without the last events. */
+    private void onConnected() {
+        feed.clear();
     }
 
     static PostgresStore open(PostgresUrl url, PersistenceSettings settings, PostgresSettings own) {
@@ -90,7 +97,7 @@ final class PostgresStore extends SqlStore<PostgresReads> {
 
     @Override
     public CompletableFuture<FeedPage> feed(Slices slices, String prefix, String cursor, int max) {
-        return readers.read(reads -> reads.feed().read(slices, prefix, cursor, max));
+        return feed.read(slices, prefix, cursor, max);
     }
 
     @Override

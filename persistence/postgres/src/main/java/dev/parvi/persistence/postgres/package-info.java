@@ -13,8 +13,9 @@
  * It then recognises what that transaction stored by writer and bytes, and stores the rest. A query for the status of the transaction id
  * would be shorter but wrong: after a crash, the server may assign the id again.
  *
- * <p>{@code PostgresFeed} returns all events in the order of their labels, below every writer that may still commit. {@code Relabelling}
- * keeps this order and the cursors of consumers when a dump is restored on another server.
+ * <p>{@code PostgresFeed} returns all events in the order of their labels, below every writer that may still commit. Readers at its end
+ * share one query through {@code SharedFeed}. {@code Relabelling} keeps this order and the cursors of consumers when a dump is
+ * restored on another server.
  *
  * <p>{@code PostgresConnections} opens connections and avoids waits for a server that is unavailable. {@code PostgresSchema} creates the tables and
  * refuses those of another version.

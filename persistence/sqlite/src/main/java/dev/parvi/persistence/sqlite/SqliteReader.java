@@ -1,6 +1,5 @@
 package dev.parvi.persistence.sqlite;
 
-import dev.parvi.persistence.FeedTail;
 import dev.parvi.persistence.sql.ReaderPool;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;

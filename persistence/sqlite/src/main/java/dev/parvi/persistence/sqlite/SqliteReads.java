@@ -5,7 +5,6 @@ import dev.parvi.persistence.EventStore.FeedPage;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.persistence.FeedTail;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.sql.SqlReads;
 import java.sql.Connection;

@@ -1,6 +1,5 @@
 package dev.parvi.persistence.sqlite;
 
-import dev.parvi.persistence.FeedTail;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.StoreThreads;

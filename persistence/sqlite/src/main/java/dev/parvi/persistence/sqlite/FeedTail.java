@@ -1,4 +1,4 @@
-package dev.parvi.persistence;
+package dev.parvi.persistence.sqlite;
 
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -9,9 +9,9 @@ import java.util.Map;
  * Caches the last event of each entity type in the newest part of the feed, so that readers of other types need not
  * examine each event of this part again. All readers of a process share it. Thread-safe.
  */
-public final class FeedTail {
+final class FeedTail {
     /** The maximum number of events that are examined at once. */
-    public static final int EVENTS_MAX = 10_000;
+    static final int EVENTS_MAX = 10_000;
 
     private final Map<String, Long> lastByType = new HashMap<>();
     private long begin = Long.MAX_VALUE;
@@ -19,7 +19,7 @@ public final class FeedTail {
     private long last;
 
     /** Clears the cache. Call this when the store may have lost events. */
-    public synchronized void clear() {
+    synchronized void clear() {
         begin = Long.MAX_VALUE;
         end = 0;
     }
@@ -34,8 +34,7 @@ public final class FeedTail {
      * @param findTypes returns each type, with a slash, the position of its last event, and their number, from one position and before another,
      *     but of no more than {@link #EVENTS_MAX} events and one
      */
-    public synchronized long skip(String prefix, long from, long feedEnd, PreparedStatement findTypes)
-            throws SQLException {
+    synchronized long skip(String prefix, long from, long feedEnd, PreparedStatement findTypes) throws SQLException {
         if (prefix.isEmpty() || prefix.indexOf('/') != prefix.length() - 1) return from;
         if (begin > end) restart(feedEnd);
         if (feedEnd > end) {
