@@ -59,8 +59,12 @@ public final class ConsumerCheck {
                 .toList();
         // The search is slow on Cassandra, so it waits until it matters: for a possible rename, and before a name is
         // forgotten.
-        this.hasPositions = catalog.message().getHasPositions() || !added.isEmpty() || !removed.isEmpty();
-        if (hasPositions && !catalog.message().getHasPositions())
+        var matters = !added.isEmpty() || !removed.isEmpty();
+        // A new store is marked at once, or its first consumer would cause the search when the store is large.
+        var isKnown = catalog.message().getHasPositions()
+                || catalog.revision() == 0 && StoredConsumers.hasSurelyNoPositions(store);
+        this.hasPositions = isKnown || matters;
+        if (matters && !isKnown)
             for (var name : StoredConsumers.withPositions(store))
                 stored.putIfAbsent(
                         name, DeclaredConsumer.newBuilder().setName(name).build());

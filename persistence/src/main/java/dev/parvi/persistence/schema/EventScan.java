@@ -18,17 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Searches the stored events and outcomes of an entity type for those that a release would misread. */
 final class EventScan {
-    private static final Logger LOG = LoggerFactory.getLogger(EventScan.class);
     /** The start of the ids under which outcomes without events are stored. */
     private static final String OUTCOMES = ".outcomes/";
 
     private static final int PAGE = 1_000;
-    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
     /** A search may take hours, so a short failure of the store must not end it. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -94,8 +90,7 @@ final class EventScan {
             int max,
             Duration timeMax) {
         var begin = System.nanoTime();
-        var logged = begin;
-        var searched = 0L;
+        var progress = new ScanProgress("Comparing the stored events of " + type.name() + " with its messages");
         var cursor = "";
         var isLast = false;
         while (!isLast && examples.size() < max && System.nanoTime() - begin < timeMax.toNanos()) {
@@ -104,11 +99,7 @@ final class EventScan {
             for (var stored : page.events())
                 for (var what : misread.apply(StoredEvents.record(stored)))
                     examples.putIfAbsent(what, stored.entity() + " at revision " + stored.revision());
-            searched += page.events().size();
-            if (System.nanoTime() - logged > LOG_INTERVAL.toNanos()) {
-                LOG.info("Comparing the stored events of {} with its messages: {} so far", type.name(), searched);
-                logged = System.nanoTime();
-            }
+            progress.add(page.events().size());
             cursor = page.next();
             isLast = page.isLast();
         }

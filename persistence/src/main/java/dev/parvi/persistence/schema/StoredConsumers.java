@@ -41,9 +41,16 @@ public final class StoredConsumers {
                 .anyMatch(slice -> StoreReads.get(store.head(position(consumer, slice))) > 0);
     }
 
+    /** Returns whether a single page shows that no consumer has a position. On Cassandra, this needs a store that is almost empty. */
+    static boolean hasSurelyNoPositions(EventStore store) {
+        var page = StoreReads.get(store.entities(EventStore.CONSUMERS, "", PAGE));
+        return page.entities().isEmpty() && page.next().isEmpty();
+    }
+
     /** Returns the consumers that have a position, except those of Parvi itself. Cassandra lists all entities for this. */
     static Set<String> withPositions(EventStore store) {
         var names = new TreeSet<String>();
+        var progress = new ScanProgress("Searching all entities for the positions of consumers, in pages of " + PAGE);
         var cursor = "";
         do {
             var page = StoreReads.get(store.entities(EventStore.CONSUMERS, cursor, PAGE));
@@ -51,6 +58,7 @@ public final class StoredConsumers {
                 var id = position.entity().substring(EventStore.CONSUMERS.length());
                 if (!id.startsWith(".") && id.contains("/")) names.add(id.substring(0, id.lastIndexOf('/')));
             }
+            progress.add(1);
             cursor = page.next();
         } while (!cursor.isEmpty());
         return names;

@@ -17,11 +17,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
-/**
- * Searches the scheduled commands for those that a release would misread. It asks for the timers of each entity, because timers by time cannot
- * be read in pages, and reading them changes what their owner reads on Cassandra.
- */
+/** Searches the scheduled commands for those that a release would misread. */
 final class TimerScan {
     private static final int PAGE = 100;
 
@@ -38,27 +36,29 @@ final class TimerScan {
     /** Searches the timers of these consumers, until one of the limits is reached. */
     List<Problem> search(Collection<DeclaredConsumer> consumers, int problemsMax, Duration timeMax) {
         var begin = System.nanoTime();
-        for (var consumer : consumers) {
-            if (consumer.getEntityType().isEmpty() || !StoredConsumers.hasPosition(store, consumer.getName())) continue;
-            var cursor = "";
+        var progress = new ScanProgress("Comparing the scheduled commands with their rpcs");
+        for (var owner : owners(consumers)) {
+            Timer last = null;
             do {
                 if (problems.size() >= problemsMax || System.nanoTime() - begin > timeMax.toNanos()) break;
-                var at = cursor;
-                cursor = UnusableStore.retryFor(() -> searchPage(consumer, at), EventScan.TIMEOUT);
-            } while (!cursor.isEmpty());
+                var after = last;
+                var page = UnusableStore.retryFor(
+                        () -> StoreReads.get(store.timers().page(owner, after, PAGE)), EventScan.TIMEOUT);
+                page.forEach(this::check);
+                progress.add(page.size());
+                last = page.size() < PAGE ? null : page.get(PAGE - 1);
+            } while (last != null);
         }
         return List.copyOf(problems.values());
     }
 
-    /** Returns the cursor of the next page. */
-    private String searchPage(DeclaredConsumer consumer, String cursor) {
-        var page = StoreReads.get(store.entities(EntityName.prefixOf(consumer.getEntityType()), cursor, PAGE));
-        var reads = page.entities().stream()
-                .map(extent -> store.timers()
-                        .of(StoredConsumers.position(consumer.getName(), Slices.of(extent.entity())), extent.entity()))
+    private static List<String> owners(Collection<DeclaredConsumer> consumers) {
+        return consumers.stream()
+                .filter(consumer -> !consumer.getEntityType().isEmpty())
+                .flatMap(consumer -> IntStream.range(0, Slices.COUNT)
+                        .mapToObj(slice -> StoredConsumers.position(consumer.getName(), slice)))
+                .distinct()
                 .toList();
-        for (var timers : reads) StoreReads.get(timers).forEach(this::check);
-        return page.next();
     }
 
     private void check(Timer timer) {

@@ -33,6 +33,7 @@ import dev.parvi.protobuf.StoredRejection;
 import dev.parvi.protobuf.schema.PublishedNames;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
@@ -351,6 +353,39 @@ class CatalogIT {
         assertThat(StoredConsumers.of(store, "item").join()).containsExactly("steps");
         assertThat(consumers(consumer("orders")).problems()).hasSize(1);
         assertThat(rpcs(release(OTHER_REPLY)).problems()).hasSize(1);
+    }
+
+    @Test
+    void the_first_consumer_of_a_store_does_not_list_its_entities() {
+        start();
+        storeOutcome("item/a", "Count", SEVEN);
+
+        assertThat(new ConsumerCheck(withoutListing(), first, List.of(STEPS), List.of()).problems())
+                .isEmpty();
+    }
+
+    @Test
+    void scheduled_commands_are_searched_to_the_last_one_without_listing_the_entities() throws Exception {
+        assertThat(rpcs(first).record()).isTrue();
+        var harmless = timer("Count").command();
+        var changes = IntStream.range(0, 1_000)
+                .mapToObj(n -> new Change("item/a", "early-" + n, 1, 1, harmless))
+                .toList();
+        store.timers().change(nextPosition("steps", 1), changes).join();
+        var check = new RpcCheck(withoutListing(), release(OTHER_RPC), List.of(), List.of(STEPS));
+        assertThat(check.problems()).isEmpty();
+
+        schedule(2, new Change("item/a", "late", 1, 2, timer("Restock").command()));
+
+        assertThat(check.problems()).hasSize(1);
+    }
+
+    private EventStore withoutListing() {
+        return (EventStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {EventStore.class}, (proxy, method, arguments) -> {
+                    assertThat(method.getName()).isNotIn("entities", "feed");
+                    return method.invoke(store, arguments);
+                });
     }
 
     private static String[] withCommands(String... edits) {
