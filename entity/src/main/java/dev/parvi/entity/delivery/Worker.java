@@ -142,7 +142,8 @@ public final class Worker {
     public void hint(Map<String, Long> revisions, Tick now) {
         if (run == null) return;
         run.polling.onHint(now);
-        if (run.deliversEarly) revisions.forEach(run.early::onHint);
+        var early = run.early;
+        if (run.deliversEarly) revisions.forEach((entity, revision) -> early.onHint(entity, revision, now));
     }
 
     /** Ends the worker after the events that it is delivering. Call {@link #advance} until {@link #hasEnded}. */

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the delivery of hinted events while the feed holds all events back. */
@@ -275,6 +276,33 @@ class EarlyDeliveryTest {
         passFeed();
 
         assertThat(node.received).hasSize(count).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void a_worker_that_cannot_keep_up_with_its_hints_leaves_events_to_the_feed_for_a_while() {
+        var slow = new CompletableFuture<Void>();
+        var ids = IntStream.range(0, 1_000)
+                .mapToObj(n -> "s" + n)
+                .filter(id -> node.store.workerOf("ledger/" + id) == 0)
+                .limit(50)
+                .toList();
+        node.start();
+        for (var id : ids) {
+            node.reactions.put(id, context -> context.await(slow));
+            node.add(id, 1).hint(id);
+        }
+        node.pass(3);
+        slow.complete(null);
+        node.add(ids.get(0), 1).hint(ids.get(0)).pass(1);
+        assertThat(node.received)
+                .as("running or ready when the worker fell behind")
+                .hasSize(32);
+
+        passFeed();
+        assertThat(node.received).hasSize(51).doesNotHaveDuplicates();
+
+        node.pass(10).add(ids.get(0), 1).hint(ids.get(0)).pass(0);
+        assertThat(node.received).endsWith(ids.get(0) + "/3");
     }
 
     @Test
