@@ -14,7 +14,7 @@ public interface ChangeFeed {
      *
      * @param prefix the start of the wanted ids; empty for all
      * @param cursor empty for the beginning, {@link #feedEnd} for later events, then {@link FeedPage#next}. It is valid only for this
-     *     store, these slices and this prefix. Printable ASCII
+     *     store and this prefix, and for these slices or some of them. Printable ASCII
      * @param max the maximum number of events, at least 1. A page may contain fewer: {@link FeedPage#isLast} says whether more are
      *     available
      */

@@ -5,7 +5,6 @@ import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** The timers of consumers, whose changes are fenced by the log of their owner. */
 public interface TimerStore extends Schedule {
@@ -26,12 +25,4 @@ public interface TimerStore extends Schedule {
     default CompletableFuture<Void> revive(String owner, Timer timer) {
         return CompletableFuture.completedFuture(null);
     }
-
-    /**
-     * Returns a page of all timers of an owner, in an order that depends on the store. A page with fewer than {@code max} is the last. A timer that
-     * exists during all reads appears at least once.
-     *
-     * @param after the last timer of the previous page
-     */
-    CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max);
 }

@@ -316,6 +316,42 @@ public abstract class FeedConformance extends ListConformance {
     }
 
     @Test
+    void a_reader_of_one_slice_continues_from_any_cursor_of_a_reader_of_several() {
+        var several = new Slices(4, 7);
+        var entities = IntStream.range(0, 60)
+                .mapToObj(n -> "e/" + n)
+                .filter(several::contains)
+                .toList();
+        var reader = new FeedReader(store, several, "e/", "", 3);
+        var passed = new LinkedHashMap<String, List<StoredEvent>>();
+        // The second events are stored after the reader has reached the end.
+        for (var head = 0; head <= 2; head += 2) {
+            for (var entity : entities) client.append(entity, head, "w" + head, "one", "two");
+            var events = entities.size() * (head + 2);
+            readUntil(reader, () -> {
+                passed.put(reader.cursor(), reader.delivered());
+                return reader.events() == events;
+            });
+            reader.readToEnd(FEED_TIMEOUT);
+        }
+
+        passed.forEach((cursor, before) -> {
+            for (var slice = several.first(); slice <= several.last(); slice++) {
+                var one = new Slices(slice, slice);
+                var left = reader.delivered().stream()
+                        .filter(event -> one.contains(event.entity()) && !before.contains(event))
+                        .toList();
+                var part = new FeedReader(store, one, "e/", cursor, 100);
+                part.readToEnd(FEED_TIMEOUT);
+                assertThat(part.delivered())
+                        .as(cursor)
+                        .containsAll(left)
+                        .allMatch(event -> one.contains(event.entity()));
+            }
+        });
+    }
+
+    @Test
     void a_closed_store_has_no_feed() {
         client.append("a", 0, "w", "one");
         store.close();

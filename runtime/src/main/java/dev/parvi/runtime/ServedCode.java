@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.runtime.code.Connectors;
 import dev.parvi.runtime.code.UserCode;
@@ -48,6 +49,7 @@ record ServedCode(List<Entity<?, ?>> entities, Connectors connectors, List<Event
     List<String> roles(NodeSettings settings) {
         var roles = new ArrayList<>(IndexBuilder.roles(entities));
         roles.add(Consumers.EARLY_ROLE);
+        if (settings.consumerWorkers() > DeliveryStore.WORKERS) roles.add(Consumers.DIVISION_ROLE);
         if (settings.runsConsumers()) roles.addAll(Consumers.roles(consumers, types()));
         return roles;
     }

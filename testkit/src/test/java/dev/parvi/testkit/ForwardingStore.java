@@ -45,8 +45,8 @@ class ForwardingStore implements DeliveryStore {
     }
 
     @Override
-    public int workerOf(String entity) {
-        return store.workerOf(entity);
+    public int sliceOf(String entity) {
+        return store.sliceOf(entity);
     }
 
     @Override

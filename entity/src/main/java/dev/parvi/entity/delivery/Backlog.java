@@ -13,6 +13,9 @@ import java.util.concurrent.CompletableFuture;
  * @param first the first unhandled revision of each entity that has one
  */
 record Backlog(String unknown, Map<String, Long> first) {
+    /** That of a quarter whose parts have replaced it. */
+    static final Backlog DIVIDED = new Backlog("is divided", Map.of());
+
     private static final int PAGE = 500;
     private static final int PAGES_MAX = 20;
 
@@ -23,6 +26,7 @@ record Backlog(String unknown, Map<String, Long> first) {
                         .read()
                         .thenCompose(position -> {
                             if (position.isEmpty()) return unknown("has not started");
+                            if (Positions.isDivided(position)) return CompletableFuture.completedFuture(DIVIDED);
                             if (isImported || !position.get().getStopped().isEmpty()) return unknown("is stopped");
                             return scan(
                                     store,

@@ -8,14 +8,19 @@ import java.util.concurrent.CompletableFuture;
 
 /** What workers need of a store. */
 public interface DeliveryStore extends Logs {
-    /** The number of workers of each consumer. It must never change, because positions are stored for them. */
+    /** The number of {@link Workers} with which each consumer begins. It must never change, because positions are stored for them. */
     int WORKERS = 4;
 
     /** The longest time until the feed of any store contains an event, unless it reports a delay. */
     Duration FEED_DELAY_MAX = Duration.ofSeconds(10);
 
-    /** Returns the worker, counted from 0, that receives the events of this entity. */
-    int workerOf(String entity);
+    /** Returns the worker, counted from 0, that receives the events of this entity until it is divided. */
+    default int workerOf(String entity) {
+        return Workers.quarterOf(sliceOf(entity));
+    }
+
+    /** Returns the slice of the feed that has the events of this entity. */
+    int sliceOf(String entity);
 
     /**
      * Reads the events of a type for one worker. The feed contains every acknowledged event, and those of an entity in order. The latest events of

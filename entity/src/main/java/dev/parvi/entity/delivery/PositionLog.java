@@ -1,7 +1,10 @@
 package dev.parvi.entity.delivery;
 
+import com.google.protobuf.ByteString;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.ConsumerPosition.Stage;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.RefusedCommand;
 import dev.parvi.protobuf.TimersChanged;
 import java.util.ArrayList;
@@ -17,7 +20,14 @@ public final class PositionLog {
     /** The start of the names of these logs. Entity types cannot have such a name. */
     public static final String PREFIX = ".consumer/";
 
-    private static final int SLICES_EACH = 4;
+    /**
+     * Follows each position of a quarter from the start of its division. Earlier releases take it for a position that they cannot read, so their
+     * workers fail instead of delivering the events of the parts a second time.
+     */
+    private static final EventRecord UNREADABLE = EventRecord.newBuilder()
+            .setType("parvi.v1.Division")
+            .setPayload(ByteString.copyFrom(new byte[] {-1}))
+            .build();
 
     /** A backup reads the changes of timers from the last events. If it misses one, it reads all timers. */
     private static final int KEPT = 500;
@@ -35,7 +45,7 @@ public final class PositionLog {
     private volatile long deleted;
     private volatile long bytesSinceDeletion;
 
-    /** @param worker counted from 0 */
+    /** @param worker one of the {@link Workers} */
     public PositionLog(DeliveryStore store, String consumer, int worker) {
         this.store = store;
         this.name = PREFIX + consumer + "/" + slicesOf(worker);
@@ -43,7 +53,7 @@ public final class PositionLog {
 
     /** Returns the part of the change feed that a worker reads, such as {@code 0-3}. */
     public static String slicesOf(int worker) {
-        return worker * SLICES_EACH + "-" + ((worker + 1) * SLICES_EACH - 1);
+        return Workers.firstSlice(worker) + "-" + Workers.lastSlice(worker);
     }
 
     /** Returns the name of the log, which also identifies the owner of the worker's timers. */
@@ -81,7 +91,8 @@ public final class PositionLog {
             positionRevision = revision;
             if (entry.has(RefusedCommand.getDefaultInstance()))
                 refused.add(entry.payload(RefusedCommand.getDefaultInstance()));
-            else if (!entry.has(TimersChanged.getDefaultInstance()))
+            else if (!entry.has(TimersChanged.getDefaultInstance())
+                    && !entry.event().getType().equals(UNREADABLE.getType()))
                 return CompletableFuture.completedFuture(
                         Optional.of(entry.payload(ConsumerPosition.getDefaultInstance()).toBuilder()
                                 .addAllRefused(refused)
@@ -112,16 +123,16 @@ public final class PositionLog {
 
     /** Stores a position. Returns false, and stores nothing, if another writer has stored something. */
     public CompletableFuture<Boolean> write(ConsumerPosition position) {
-        return counted(store.append(name, head, List.of(Logs.event(position).build())))
-                .thenCompose(isStored -> {
-                    bytesSinceDeletion += position.getSerializedSize();
-                    var isLarge = bytesSinceDeletion > DELETE_AFTER_BYTES;
-                    if (!isStored || head - deleted <= 2 * KEPT && !isLarge)
-                        return CompletableFuture.completedFuture(isStored);
-                    deleted = head - (isLarge ? 1 : KEPT);
-                    bytesSinceDeletion = 0;
-                    return store.erase(name, deleted).thenApply(done -> true);
-                });
+        var event = Logs.event(position).build();
+        var events = position.getStage() == Stage.UNDIVIDED ? List.of(event) : List.of(event, UNREADABLE);
+        return counted(store.append(name, head, events), events.size()).thenCompose(isStored -> {
+            bytesSinceDeletion += position.getSerializedSize();
+            var isLarge = bytesSinceDeletion > DELETE_AFTER_BYTES;
+            if (!isStored || head - deleted <= 2 * KEPT && !isLarge) return CompletableFuture.completedFuture(isStored);
+            deleted = head - (isLarge ? events.size() : KEPT);
+            bytesSinceDeletion = 0;
+            return store.erase(name, deleted).thenApply(done -> true);
+        });
     }
 
     /** Changes timers. Returns false, and makes no further changes, if another writer has stored something. */
@@ -132,7 +143,7 @@ public final class PositionLog {
             bytes += Schedule.Change.sizeBytes(changes.subList(count, count + 1));
         var rest = changes.subList(count, changes.size());
         var part = changes.subList(0, count);
-        return counted(store.changeTimers(name, head, Logs.event(namesOf(part)).build(), part))
+        return counted(store.changeTimers(name, head, Logs.event(namesOf(part)).build(), part), 1)
                 .thenCompose(isStored -> isStored ? change(rest) : CompletableFuture.completedFuture(false));
     }
 
@@ -144,9 +155,9 @@ public final class PositionLog {
                 : TimersChanged.newBuilder().addAllEntities(entities).build();
     }
 
-    private CompletableFuture<Boolean> counted(CompletableFuture<Boolean> append) {
+    private CompletableFuture<Boolean> counted(CompletableFuture<Boolean> append, int events) {
         return append.thenApply(isStored -> {
-            if (isStored) head++;
+            if (isStored) head += events;
             return isStored;
         });
     }

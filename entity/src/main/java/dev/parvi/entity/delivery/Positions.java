@@ -2,6 +2,7 @@ package dev.parvi.entity.delivery;
 
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.ConsumerPosition.Stage;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.ImportMark;
 import java.util.List;
@@ -18,6 +19,10 @@ public final class Positions {
     /** The reason of a stop after an import. */
     public static final String IMPORTED =
             "events were imported, and the export does not say which of them the consumer has handled";
+
+    /** The last position of a quarter. */
+    public static final ConsumerPosition DIVIDED =
+            ConsumerPosition.newBuilder().setStage(Stage.DIVIDED).build();
 
     private static final String IMPORTS = PositionLog.PREFIX + ".imports/";
 
@@ -40,6 +45,32 @@ public final class Positions {
     /** Returns the reason of a stop after a lost cursor. */
     public static String lost(DeliveryStore.CursorLost lost) {
         return "its position is not valid in this store, as after a restore on another server: " + lost.getMessage();
+    }
+
+    /** Returns how far the parts of this quarter have replaced it. */
+    public CompletableFuture<Stage> stageOf(String consumer, int quarter) {
+        return new PositionLog(store, consumer, quarter).read().thenApply(Positions::stageOf);
+    }
+
+    private static Stage stageOf(Optional<ConsumerPosition> stored) {
+        return stored.map(ConsumerPosition::getStage).orElse(Stage.UNDIVIDED);
+    }
+
+    /** Returns whether the parts of this quarter have replaced it. */
+    public CompletableFuture<Boolean> isDivided(String consumer, int quarter) {
+        return stageOf(consumer, quarter).thenApply(Stage.DIVIDED::equals);
+    }
+
+    /** Returns whether a position says that the parts of its quarter have replaced it. */
+    public static boolean isDivided(Optional<ConsumerPosition> stored) {
+        return stageOf(stored) == Stage.DIVIDED;
+    }
+
+    /** Returns the worker that has the position and the timers of this entity. */
+    public CompletableFuture<Integer> workerOf(String consumer, String entity) {
+        var quarter = store.workerOf(entity);
+        return isDivided(consumer, quarter)
+                .thenApply(isDivided -> isDivided ? Workers.partOf(store.sliceOf(entity)) : quarter);
     }
 
     /**
@@ -177,19 +208,27 @@ public final class Positions {
         return changeLater(consumer, worker, change.andThen(CompletableFuture::completedFuture));
     }
 
-    /** Returns false if the function has no new position. */
+    /** Changes the position of a worker, or those of its parts. Returns false if the function has no new position. */
     private CompletableFuture<Boolean> changeLater(
             String consumer,
             int worker,
             Function<Optional<ConsumerPosition>, CompletableFuture<Optional<ConsumerPosition>>> change) {
         var log = new PositionLog(store, consumer, worker);
-        return log.recover()
-                .thenCompose(change)
-                .thenCompose(after -> after.isEmpty()
-                        ? CompletableFuture.completedFuture(false)
-                        : log.write(after.get())
-                                .thenCompose(isStored -> isStored
-                                        ? CompletableFuture.completedFuture(true)
-                                        : changeLater(consumer, worker, change)));
+        return log.recover().thenCompose(stored -> {
+            if (isDivided(stored))
+                return Workers.partsOf(worker).stream()
+                        .map(part -> changeLater(consumer, part, change))
+                        .reduce((some, other) -> some.thenCombine(other, Boolean::logicalOr))
+                        .orElseThrow();
+            return change.apply(stored)
+                    .thenCompose(after -> after.isEmpty()
+                            ? CompletableFuture.completedFuture(false)
+                            : log.write(after.get().toBuilder()
+                                            .setStage(stageOf(stored))
+                                            .build())
+                                    .thenCompose(isStored -> isStored
+                                            ? CompletableFuture.completedFuture(true)
+                                            : changeLater(consumer, worker, change)));
+        });
     }
 }

@@ -89,14 +89,20 @@ final class Purge {
     }
 
     private CompletableFuture<Void> require(String consumer, String entityType, String source, long revision) {
-        var worker = store.workerOf(source);
-        return backlogs.computeIfAbsent(
-                        consumer + "/" + worker, first -> Backlog.read(store, consumer, entityType, worker))
+        return backlog(consumer, entityType, store.workerOf(source))
+                .thenCompose(backlog -> backlog.equals(Backlog.DIVIDED)
+                        ? backlog(consumer, entityType, Workers.partOf(store.sliceOf(source)))
+                        : CompletableFuture.completedFuture(backlog))
                 .thenCompose(backlog -> backlog.waitsFor(store, source, revision))
                 .thenAccept(reason -> {
                     if (!reason.isEmpty())
                         throw new Withheld("the purge waits for the consumer " + consumer + ", which " + reason);
                 });
+    }
+
+    private CompletableFuture<Backlog> backlog(String consumer, String entityType, int worker) {
+        return backlogs.computeIfAbsent(
+                consumer + "/" + worker, first -> Backlog.read(store, consumer, entityType, worker));
     }
 
     private CompletableFuture<Void> requireSender(Logs.Entry entry) {

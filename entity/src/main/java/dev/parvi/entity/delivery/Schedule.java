@@ -3,6 +3,7 @@ package dev.parvi.entity.delivery;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored commands that are due at a time. An owner is a worker of a consumer, identified by the log in which it stores its position. A timer
@@ -25,6 +26,14 @@ public interface Schedule {
 
     /** Returns all timers of one entity. */
     CompletableFuture<List<Timer>> of(String owner, String entity);
+
+    /**
+     * Returns a page of all timers of an owner, in an order that depends on the store. A page with fewer than {@code max} is the last. A timer that
+     * exists during all reads appears at least once.
+     *
+     * @param after the last timer of the previous page
+     */
+    CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max);
 
     /** Removes timers whose commands have an outcome, except those that were set again by a later revision. */
     CompletableFuture<Void> remove(String owner, List<Timer> done);

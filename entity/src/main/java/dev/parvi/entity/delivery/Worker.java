@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers a quarter of the events of one consumer, and sends the commands of their timers. Call {@link #advance} from one thread at a time: at the
+ * Delivers its {@linkplain Workers share} of the events of one consumer, and sends the commands of their timers. Call {@link #advance} from one thread at a time: at the
  * start, at the time that it returns, and whenever the host is woken.
  *
  * <p>The worker repeats one cycle: read a page, wait for its deliveries, store the changes of timers, store the position. At any time it waits for
@@ -64,7 +64,7 @@ public final class Worker {
     private boolean isStopping;
     private boolean hasEnded;
 
-    /** @param number counted from 0 */
+    /** @param number one of the {@link Workers} */
     public Worker(EventConsumer<?> consumer, int number, WorkerHost host) {
         this.consumer = consumer;
         this.number = number;
@@ -179,7 +179,11 @@ public final class Worker {
     private void onLoaded(WorkerStart start, Tick now) {
         var stopped = start.position().getStopped();
         host.observer().onStopped(!stopped.isEmpty());
-        if (stopped.isEmpty()) {
+        if (start.isDivided()) {
+            host.run(start.session()::close);
+            stop();
+            load(now);
+        } else if (stopped.isEmpty()) {
             run = new Run(start, now);
             run.read(now);
         } else {

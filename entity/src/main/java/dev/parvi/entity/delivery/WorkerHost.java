@@ -47,6 +47,14 @@ public interface WorkerHost {
         return false;
     }
 
+    /** Returns whether the worker of a quarter begins a {@link Division} when it reads its position. */
+    default boolean divides() {
+        return false;
+    }
+
+    /** Reports that the worker of a quarter is divided and has nothing left to do. It then ends. Called on any thread. */
+    default void onReplaced() {}
+
     /** Runs code that may block, such as that of a consumer, outside of {@link Worker#advance}. The result interrupts it. */
     Runnable run(Runnable code);
 
@@ -84,6 +92,9 @@ public interface WorkerHost {
 
         /** Reports whether the worker waits for an operator, and delivers nothing. */
         default void onStopped(boolean isStopped) {}
+
+        /** Reports that this worker has just completed its division. Called on any thread. */
+        default void onDivided() {}
 
         /** @param sentence without the name of the worker */
         default void warn(String sentence) {}

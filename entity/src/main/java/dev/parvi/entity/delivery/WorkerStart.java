@@ -2,6 +2,7 @@ package dev.parvi.entity.delivery;
 
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.ConsumerPosition.Stage;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -16,10 +17,21 @@ record WorkerStart(PositionLog log, TransactionalConsumer.Session session, Consu
                         call(consumer, host, () -> TransactionalConsumer.begin(consumer, PositionLog.slicesOf(number))))
                 .thenCompose(session -> log.recover()
                         .thenCompose(stored -> resume(consumer, host, log, session, stored))
+                        .thenCompose(position -> isToBeDivided(number, host, position)
+                                ? new Division(host, consumer.name(), number, log).complete(position)
+                                : CompletableFuture.completedFuture(position))
                         .thenApply(position -> new WorkerStart(log, session, position))
                         .whenComplete((start, failure) -> {
                             if (failure != null) host.run(session::close);
                         }));
+    }
+
+    boolean isDivided() {
+        return position.getStage() == Stage.DIVIDED;
+    }
+
+    private static boolean isToBeDivided(int number, WorkerHost host, ConsumerPosition position) {
+        return position.getStage() != Stage.UNDIVIDED || host.divides() && !Workers.isPart(number);
     }
 
     private static CompletableFuture<ConsumerPosition> resume(
@@ -31,6 +43,7 @@ record WorkerStart(PositionLog log, TransactionalConsumer.Session session, Consu
         host.store().schedule().recover(log.name());
         if (stored.isPresent()
                 && (!(consumer instanceof TransactionalConsumer)
+                        || stored.get().getStage() == Stage.DIVIDED
                         || !stored.get().getStopped().isEmpty()))
             return CompletableFuture.completedFuture(stored.get());
         // A first position is stored at once, because later events belong to this consumer. A stored one is stored

@@ -3,8 +3,8 @@
  * dev.parvi.entity.delivery.Worker} takes the time as an argument, and its {@link dev.parvi.entity.delivery.WorkerHost} runs everything else. Nodes,
  * the testkit and the simulation therefore run the same code. Not for applications.
  *
- * <p><b>The path of an event.</b> The change feed is divided among four workers for each consumer. A worker reads a page, and adds each event to the
- * {@code Lane} of its entity. A lane runs one {@code Delivery} at a time, which calls the consumer with a {@link
+ * <p><b>The path of an event.</b> The change feed is divided among four workers for each consumer, or among 16 after a {@code Division}. A worker reads a
+ * page, and adds each event to the {@code Lane} of its entity. A lane runs one {@code Delivery} at a time, which calls the consumer with a {@link
  * dev.parvi.entity.delivery.DeliveryContext} and sends its commands. After the page, the worker stores the changes of timers, and then its position.
  *
  * <p><b>Hints</b> tell a worker that an event was stored. They change when it reads the feed ({@code Polling}), and may be lost, repeated or late.

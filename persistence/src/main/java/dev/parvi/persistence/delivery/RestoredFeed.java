@@ -4,6 +4,7 @@ import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.RestoredBacklog;
 import dev.parvi.protobuf.RevisionRange;
@@ -54,14 +55,17 @@ public final class RestoredFeed {
         return cursor.startsWith(PREFIX);
     }
 
-    static CompletableFuture<DeliveryStore.Page> read(Logs logs, String cursor, int max) {
+    /** @param slices fewer than those of the list if its worker was divided since */
+    static CompletableFuture<DeliveryStore.Page> read(Logs logs, Slices slices, String cursor, int max) {
         var at = Cursor.parse(cursor);
         return logs.read(at.log, at.entry, at.entry, 1).thenCompose(found -> {
             if (found.isEmpty()) throw new DeliveryStore.CursorLost("the list of its restored events is missing");
             var ranges =
                     found.get(0).payload(RestoredBacklog.getDefaultInstance()).getRangesList();
             var reads = IntStream.range(at.range, Math.min(ranges.size(), at.range + Math.min(max, PARALLEL)))
-                    .mapToObj(n -> read(logs, ranges.get(n), n == at.range ? at.revision : 0, max))
+                    .mapToObj(n -> slices.contains(ranges.get(n).getEntity())
+                            ? read(logs, ranges.get(n), n == at.range ? at.revision : 0, max)
+                            : CompletableFuture.completedFuture(List.<Logs.Entry>of()))
                     .toList();
             return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
                     .thenApply(done -> page(

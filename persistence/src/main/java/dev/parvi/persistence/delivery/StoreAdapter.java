@@ -3,6 +3,7 @@ package dev.parvi.persistence.delivery;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.Schedule;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventLog;
 import dev.parvi.persistence.EventLog.Append;
@@ -24,8 +25,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Implements the store of workers and outcomes with an event store. */
 public record StoreAdapter(EventStore store) implements DeliveryStore {
-    private static final int SLICES_EACH = Slices.COUNT / WORKERS;
-
     /** Room in an append for the name of its log and for entries in indexes. */
     private static final long RESERVE_BYTES = 16 << 10;
 
@@ -101,18 +100,15 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     }
 
     @Override
-    public int workerOf(String entity) {
-        return Slices.of(entity) / SLICES_EACH;
+    public int sliceOf(String entity) {
+        return Slices.of(entity);
     }
 
     @Override
     public CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max) {
-        if (RestoredFeed.owns(cursor)) return RestoredFeed.read(this, cursor, max);
-        return store.feed(
-                        new Slices(worker * SLICES_EACH, (worker + 1) * SLICES_EACH - 1),
-                        EntityName.prefixOf(entityType),
-                        cursor,
-                        max)
+        var slices = new Slices(Workers.firstSlice(worker), Workers.lastSlice(worker));
+        if (RestoredFeed.owns(cursor)) return RestoredFeed.read(this, slices, cursor, max);
+        return store.feed(slices, EntityName.prefixOf(entityType), cursor, max)
                 .thenApply(StoreAdapter::page)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure.getCause() instanceof LostCursor lost ? new CursorLost(lost.reason()) : failure));

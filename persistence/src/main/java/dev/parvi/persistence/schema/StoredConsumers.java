@@ -1,18 +1,22 @@
 package dev.parvi.persistence.schema;
 
+import dev.parvi.entity.delivery.PositionLog;
+import dev.parvi.entity.delivery.Positions;
+import dev.parvi.entity.delivery.Workers;
+import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.EventStore.Slices;
+import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ConsumerCatalog;
 import dev.parvi.protobuf.DeclaredConsumer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /** The consumers that a store knows. */
 public final class StoredConsumers {
-    private static final int SLICES_EACH = 4;
     private static final int PAGE = 500;
 
     private StoredConsumers() {}
@@ -30,15 +34,27 @@ public final class StoredConsumers {
         return StoredMessage.read(store, EventStore.CONSUMER_CATALOG, ConsumerCatalog.getDefaultInstance());
     }
 
-    /** Returns the id of the position that covers a slice. It is also the owner of the timers of the entities in this slice. */
-    static String position(String consumer, int slice) {
-        var first = slice - slice % SLICES_EACH;
-        return EventStore.CONSUMERS + consumer + "/" + first + "-" + (first + SLICES_EACH - 1);
+    /** Returns the id of the position of a worker. It is also the owner of its timers. */
+    static String position(String consumer, int worker) {
+        return EventStore.CONSUMERS + consumer + "/" + PositionLog.slicesOf(worker);
     }
 
     static boolean hasPosition(EventStore store, String consumer) {
-        return IntStream.iterate(0, slice -> slice < Slices.COUNT, slice -> slice + SLICES_EACH)
-                .anyMatch(slice -> StoreReads.get(store.head(position(consumer, slice))) > 0);
+        return Workers.quarters().stream()
+                .anyMatch(quarter -> StoreReads.get(store.head(position(consumer, quarter))) > 0);
+    }
+
+    /** The log of a divided quarter ends with {@link Positions#DIVIDED} and the entry that stops earlier releases. */
+    static boolean isDivided(EventStore store, String consumer, int quarter) {
+        var log = position(consumer, quarter);
+        var revision = StoreReads.get(store.head(log)) - 1;
+        var found = new ArrayList<StoredEvent>();
+        if (revision > 0) StoreReads.get(store.replay(log, revision, revision, 1, found::add));
+        var divided = Logs.event(Positions.DIVIDED);
+        return found.stream()
+                .map(StoredEvents::require)
+                .anyMatch(event -> event.getType().equals(divided.getType())
+                        && event.getPayload().equals(divided.getPayload()));
     }
 
     /** Returns whether a single page shows that no consumer has a position. On Cassandra, this needs a store that is almost empty. */

@@ -3,9 +3,9 @@ package dev.parvi.persistence.schema;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.parvi.entity.delivery.CommandEnvelopes;
 import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.schema.SchemaCheck.Problem;
 import dev.parvi.protobuf.CommandEnvelope;
@@ -16,8 +16,8 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /** Searches the scheduled commands for those that a release would misread. */
 final class TimerScan {
@@ -37,28 +37,36 @@ final class TimerScan {
     List<Problem> search(Collection<DeclaredConsumer> consumers, int problemsMax, Duration timeMax) {
         var begin = System.nanoTime();
         var progress = new ScanProgress("Comparing the scheduled commands with their rpcs");
-        for (var owner : owners(consumers)) {
-            Timer last = null;
-            do {
-                if (problems.size() >= problemsMax || System.nanoTime() - begin > timeMax.toNanos()) break;
-                var after = last;
-                var page = UnusableStore.retryFor(
-                        () -> StoreReads.get(store.timers().page(owner, after, PAGE)), EventScan.TIMEOUT);
-                page.forEach(this::check);
-                progress.add(page.size());
-                last = page.size() < PAGE ? null : page.get(PAGE - 1);
-            } while (last != null);
+        BooleanSupplier isOver = () -> problems.size() >= problemsMax || System.nanoTime() - begin > timeMax.toNanos();
+        for (var consumer : consumers) {
+            if (consumer.getEntityType().isEmpty()) continue;
+            var name = consumer.getName();
+            for (var quarter : Workers.quarters()) {
+                if (!isDivided(name, quarter)) search(name, quarter, progress, isOver);
+                // A division during that search may have moved the timers.
+                if (isDivided(name, quarter))
+                    Workers.partsOf(quarter).forEach(part -> search(name, part, progress, isOver));
+            }
         }
         return List.copyOf(problems.values());
     }
 
-    private static List<String> owners(Collection<DeclaredConsumer> consumers) {
-        return consumers.stream()
-                .filter(consumer -> !consumer.getEntityType().isEmpty())
-                .flatMap(consumer -> IntStream.range(0, Slices.COUNT)
-                        .mapToObj(slice -> StoredConsumers.position(consumer.getName(), slice)))
-                .distinct()
-                .toList();
+    private boolean isDivided(String consumer, int quarter) {
+        return UnusableStore.retryFor(() -> StoredConsumers.isDivided(store, consumer, quarter), EventScan.TIMEOUT);
+    }
+
+    private void search(String consumer, int worker, ScanProgress progress, BooleanSupplier isOver) {
+        var owner = StoredConsumers.position(consumer, worker);
+        Timer last = null;
+        do {
+            if (isOver.getAsBoolean()) return;
+            var after = last;
+            var page = UnusableStore.retryFor(
+                    () -> StoreReads.get(store.timers().page(owner, after, PAGE)), EventScan.TIMEOUT);
+            page.forEach(this::check);
+            progress.add(page.size());
+            last = page.size() < PAGE ? null : page.get(PAGE - 1);
+        } while (last != null);
     }
 
     private void check(Timer timer) {

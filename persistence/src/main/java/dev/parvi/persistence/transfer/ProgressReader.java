@@ -4,6 +4,7 @@ import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.delivery.Positions;
 import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.delivery.StoreAdapter;
@@ -60,11 +61,15 @@ final class ProgressReader {
         for (var consumer : consumers.getConsumersList()) {
             var type = consumer.getEntityType();
             if (type.isEmpty() || !EntityName.prefixOf(type).startsWith(prefix)) continue;
-            for (var worker = 0; worker < DeliveryStore.WORKERS; worker++) {
-                var source = new Source(consumer, worker);
-                sources.computeIfAbsent(source.log.name(), first -> source).read();
-            }
+            for (var quarter : Workers.quarters())
+                if (read(consumer, quarter).isDivided) Workers.partsOf(quarter).forEach(part -> read(consumer, part));
         }
+    }
+
+    private Source read(DeclaredConsumer consumer, int worker) {
+        var source = sources.computeIfAbsent(consumer.getName() + "/" + worker, first -> new Source(consumer, worker));
+        source.read();
+        return source;
     }
 
     /** Makes the next cut contain all positions, however long that takes. */
@@ -89,6 +94,7 @@ final class ProgressReader {
         private long known;
 
         private boolean isRequired = true;
+        private boolean isDivided;
         private long changesLeft;
         private @Nullable Scan scan;
 
@@ -100,14 +106,23 @@ final class ProgressReader {
         }
 
         private void read() {
-            if (scan != null && !isRequired) return;
+            if ((scan != null || isDivided) && !isRequired) return;
             var position = StoreRetries.get(log::read);
             if (position.isEmpty() || log.positionRevision() == known && !isRequired) return;
+            isDivided = Positions.isDivided(position);
+            // A quarter removes its timers after its division, which may have happened while they were read.
+            if (!isDivided && writeTimers() && !Workers.isPart(worker))
+                isDivided = StoreRetries.get(() -> new Positions(logs).isDivided(consumer, worker));
+            known = log.positionRevision();
+            scan = new Scan(isDivided ? Positions.DIVIDED : position.get());
+        }
+
+        /** Returns whether any timers had to be read. */
+        private boolean writeTimers() {
             var changed = known == 0 ? null : changedTimers();
             if (changed == null || changed.size() > changesLeft) writeAllTimers();
             else writeTimersOf(List.copyOf(changed));
-            known = log.positionRevision();
-            scan = new Scan(position.get());
+            return changed == null || !changed.isEmpty();
         }
 
         /** Returns the entities whose timers have changed since the known position, or null if the log does not have them all. */
@@ -196,7 +211,7 @@ final class ProgressReader {
                 position = stored.toBuilder().clearCursor();
                 cursor = stored.getCursor();
                 isAtStart = cursor.isEmpty();
-                if (StoreRetries.get(() -> new Positions(logs).isImported(type)))
+                if (!isDivided && StoreRetries.get(() -> new Positions(logs).isImported(type)))
                     position.setStopped(Positions.IMPORTED);
             }
 

@@ -3,6 +3,7 @@ package dev.parvi.persistence.transfer;
 import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.delivery.Schedule.Change;
 import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
@@ -91,9 +92,9 @@ final class ProgressWriter {
     void onChanged(ExportedEvents run) {
         if (pending.isEmpty() || run.getEntity().startsWith(CopiedLogs.OWN)) return;
         var type = EntityName.parse(run.getEntity()).type();
-        var number = logs.workerOf(run.getEntity());
+        var slice = logs.sliceOf(run.getEntity());
         for (var worker : pending.values())
-            if (worker.block.getWorker() == number
+            if (Workers.reads(worker.block.getWorker(), slice)
                     && worker.block.getEntityType().equals(type)
                     && worker.hasBacklog()) worker.backlog.merge(run.getEntity(), run.getFirst(), Math::min);
     }

@@ -30,6 +30,9 @@ final class BusyBank {
     double killChance;
     boolean hasCuts = true;
 
+    /** The workers are divided just before the copier reads timers this many more times; never if it is 0. */
+    int timerReadsUntilDivision;
+
     private final Random random;
     private final Thread owner = Thread.currentThread();
     private int transfers;
@@ -95,6 +98,7 @@ final class BusyBank {
                 getClass().getClassLoader(), new Class<?>[] {EventStore.class}, (self, method, arguments) -> {
                     if (Thread.currentThread() == owner && random.nextDouble() < killChance) throw new Killed();
                     if (Thread.currentThread() == owner && random.nextInt(3) == 0) work();
+                    if (method.getName().equals("timers") && --timerReadsUntilDivision == 0) node.divide();
                     if (method.getName().equals("entities")) arguments[2] = 7;
                     if (method.getName().equals("feed") && arguments[0].equals(Slices.ALL)) {
                         if (!hasCuts)

@@ -28,6 +28,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that processes which are under way run to their end exactly once in every copy of a store. */
@@ -47,6 +48,19 @@ class CopiedProcessesTest {
         assertThat(BusyBank.moneyAfterFinish(copy)).isEqualTo(BusyBank.MONEY);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void an_export_conserves_money_if_a_worker_is_divided_between_the_reads_of_its_position_and_its_timers(int reads)
+            throws IOException {
+        var bank = new BusyBank(reads);
+        for (var n = 0; n < 100; n++) bank.work();
+        bank.timerReadsUntilDivision = reads;
+        var copy = exported(bank);
+
+        assertThat(bank.node.stored(VirtualNode.CONSUMER)).hasSize(16);
+        assertThat(BusyBank.moneyAfterFinish(copy)).isEqualTo(BusyBank.MONEY);
+    }
+
     @Test
     void an_export_without_a_cut_does_not() throws IOException {
         var sums = new ArrayList<Long>();
@@ -59,9 +73,11 @@ class CopiedProcessesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
-    void twenty_moments_of_a_backup_whose_writer_was_killed_at_random_conserve_money(long seed) {
+    @CsvSource({"1, 0", "2, 0", "3, 40"})
+    void twenty_moments_of_a_backup_whose_writer_was_killed_at_random_conserve_money(
+            long seed, int timerReadsUntilDivision) {
         var bank = new BusyBank(seed);
+        bank.timerReadsUntilDivision = timerReadsUntilDivision;
         var place = BackupPlace.open(folder.toString(), ConfigFactory.empty());
         var cuts = new ArrayList<Instant>();
         var kills = 0;
@@ -79,6 +95,7 @@ class CopiedProcessesTest {
             }
         }
         assertThat(kills).isGreaterThan(3);
+        assertThat(bank.node.stored(VirtualNode.CONSUMER)).hasSize(timerReadsUntilDivision > 0 ? 16 : 4);
         assertThat(cuts).hasSizeGreaterThan(20);
 
         Collections.shuffle(cuts, new Random(seed));
@@ -96,9 +113,11 @@ class CopiedProcessesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void a_standby_whose_copier_was_killed_within_a_cut_is_promoted_without_its_primary(long seed) {
+    @CsvSource({"1, 0", "2, 0", "3, 0", "4, 0", "5, 0", "6, 0", "7, 2", "8, 5", "9, 7"})
+    void a_standby_whose_copier_was_killed_within_a_cut_is_promoted_without_its_primary(
+            long seed, int timerReadsUntilDivision) {
         var bank = new BusyBank(seed);
+        bank.timerReadsUntilDivision = timerReadsUntilDivision;
         var copy = new VirtualNode();
         var random = new Random(seed);
         var dying = (EventStore) Proxy.newProxyInstance(
@@ -119,6 +138,7 @@ class CopiedProcessesTest {
         promotion.begin(null);
         var lostSince = promotion.force().orElseThrow();
 
+        assertThat(bank.node.stored(VirtualNode.CONSUMER)).hasSize(timerReadsUntilDivision > 0 ? 16 : 4);
         assertThat(bank.transfersIn(copy))
                 .isGreaterThanOrEqualTo(bank.acknowledged.lowerEntry(lostSince).getValue());
         assertThat(BusyBank.moneyAfterFinish(copy)).isEqualTo(BusyBank.MONEY);

@@ -114,6 +114,20 @@ class EarlyDeliveryTest {
     }
 
     @Test
+    void the_parts_of_a_worker_continue_after_its_early_events() {
+        node.start().add("s1", 1).add("s2", 1).hint("s1").hint("s2").pass(0).divide();
+        assertThat(node.stored(VirtualNode.CONSUMER))
+                .flatMap(position -> position.getAheadMap().keySet())
+                .containsExactlyInAnyOrder("ledger/s1", "ledger/s2");
+
+        node.add("s1", 1).hint("s1").pass(0);
+        assertThat(node.received).endsWith("s1/2");
+        passFeed();
+
+        assertThat(node.received).containsExactlyInAnyOrder("s1/1", "s2/1", "s1/2");
+    }
+
+    @Test
     void an_early_event_that_is_running_is_not_shown_as_held_and_survives_a_crash() {
         node.reactions.put("s1", context -> context.await(new CompletableFuture<>()));
         node.start().add("s1", 1).hint("s1").pass(0);

@@ -48,6 +48,17 @@ class PurgeTest {
     }
 
     @Test
+    void a_purge_waits_for_the_part_that_has_replaced_a_worker() {
+        node.divide().kill().add("s", 1).ask(deletion("s", ""));
+        node.divides = false;
+        node.start(purger()).pass(12);
+        assertThat(reason()).endsWith("has not handled revision 1 of ledger/s");
+
+        node.start().pass(20);
+        assertThat(history("ledger/s")).extracting(Logs.Entry::revision).containsExactly(2L);
+    }
+
+    @Test
     void an_operator_can_force_a_purge_that_a_failed_event_delays() {
         node.reactions.put("s/1", VirtualNode::fail);
         node.add("s", 1).start().start(purger()).ask(deletion("s", ""));

@@ -18,6 +18,7 @@ import dev.parvi.entity.delivery.Positions;
 import dev.parvi.entity.delivery.Tick;
 import dev.parvi.entity.delivery.Worker;
 import dev.parvi.entity.delivery.WorkerHost;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.schema.ConsumerCheck;
 import dev.parvi.protobuf.ConsumerPosition;
@@ -29,12 +30,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Runs workers and ledgers on a store in memory, in the time that a test lets pass. */
 final class VirtualNode implements WorkerHost, WorkerHost.Observer {
@@ -61,9 +63,12 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     long clockErrorMillis;
     boolean getsAllHints;
     int handledEarly;
+    boolean divides;
 
     private final DeliveryStore faulty;
     private final List<Worker> workers = new ArrayList<>();
+    private final Map<Integer, Worker> readers = new HashMap<>();
+    private final List<Quarters> quarters = new ArrayList<>();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<Thread> threads = new ArrayList<>();
     private boolean mayBlock;
@@ -98,13 +103,47 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     }
 
     VirtualNode start(EventConsumer<?> consumer) {
-        for (var n = 0; n < DeliveryStore.WORKERS; n++) workers.add(new Worker(consumer, n, this));
+        quarters.add(new Quarters(consumer, new ArrayList<>(Workers.quarters())));
+        Workers.quarters().forEach(quarter -> begin(consumer, quarter));
         return pass(0);
+    }
+
+    private void begin(EventConsumer<?> consumer, int number) {
+        var worker = new Worker(consumer, number, this);
+        workers.add(worker);
+        if (consumer.name().equals(CONSUMER)) readers.put(number, worker);
+    }
+
+    /** The workers of a consumer whose parts do not run yet. */
+    private record Quarters(EventConsumer<?> consumer, List<Integer> numbers) {}
+
+    @Override
+    public boolean divides() {
+        return divides;
+    }
+
+    @Override
+    public void onReplaced() {
+        run(() -> {
+            for (var each : quarters)
+                for (var quarter : List.copyOf(each.numbers))
+                    if (positions.isDivided(each.consumer.name(), quarter).join()) {
+                        each.numbers.remove(quarter);
+                        Workers.partsOf(quarter).forEach(part -> begin(each.consumer, part));
+                    }
+        });
+    }
+
+    /** Starts the workers again, as a node does when all have asked for a division. */
+    VirtualNode divide() {
+        stop().divides = true;
+        return start();
     }
 
     /** Ends all workers at once. */
     VirtualNode kill() {
         workers.clear();
+        quarters.clear();
         tasks.clear();
         return this;
     }
@@ -176,7 +215,8 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
 
     VirtualNode hint(String id, long revision) {
         var entity = "ledger/" + id;
-        workers.get(store.workerOf(entity)).hint(Map.of(entity, revision), new Tick(now().toEpochMilli(), uptime));
+        Objects.requireNonNull(readers.get(positions.workerOf(CONSUMER, entity).join()))
+                .hint(Map.of(entity, revision), new Tick(now().toEpochMilli(), uptime));
         return this;
     }
 
@@ -190,8 +230,9 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     }
 
     List<ConsumerPosition> stored(String consumer) {
-        return IntStream.range(0, DeliveryStore.WORKERS)
-                .mapToObj(n -> new PositionLog(store, consumer, n).read().join().orElseThrow())
+        return Workers.quarters().stream()
+                .flatMap(n -> positions.isDivided(consumer, n).join() ? Workers.partsOf(n).stream() : Stream.of(n))
+                .map(n -> new PositionLog(store, consumer, n).read().join().orElseThrow())
                 .toList();
     }
 

@@ -2,6 +2,8 @@ package dev.parvi.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.parvi.entity.delivery.PositionLog;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.TopicMark;
@@ -34,6 +36,10 @@ final class WrittenEvents implements AutoCloseable {
     private final Map<String, Object> properties;
     private final String topic;
     private final String worker;
+
+    /** The worker and its parts. A store that was restored may be from before the division. */
+    private final Set<String> writers;
+
     private final KafkaConsumer<byte[], byte[]> reader;
 
     /** The last shown revision by entity. After a restore, it may be that of a lost event: new events have greater ones. */
@@ -51,7 +57,17 @@ final class WrittenEvents implements AutoCloseable {
         this.properties = properties;
         this.topic = topic;
         this.worker = worker;
+        this.writers = withParts(worker);
         this.reader = reader("read_uncommitted");
+    }
+
+    private static Set<String> withParts(String worker) {
+        var names = new HashSet<>(Set.of(worker));
+        var consumer = worker.substring(0, worker.lastIndexOf('/') + 1);
+        for (var quarter : Workers.quarters())
+            if (worker.equals(consumer + PositionLog.slicesOf(quarter)))
+                Workers.partsOf(quarter).forEach(part -> names.add(consumer + PositionLog.slicesOf(part)));
+        return names;
     }
 
     /** Reads the events that earlier sessions have written since a position was stored with this mark, and returns the current mark. */
@@ -77,7 +93,7 @@ final class WrittenEvents implements AutoCloseable {
             while (last.entrySet().stream().anyMatch(end -> committed.position(end.getKey()) < end.getValue())) {
                 var records = committed.poll(POLL);
                 if (!records.isEmpty()) progress = System.nanoTime();
-                for (var record : records) if (isOwn(record.headers())) add(record.headers());
+                for (var record : records) if (writers.contains(text(record.headers(), WORKER))) add(record.headers());
                 if (System.nanoTime() - progress > READ_MAX.toNanos())
                     throw new IllegalStateException("a transaction has been open in the topic " + topic
                             + " for a minute, and events wait until it ends; see kafka-transactions.sh find-hanging");

@@ -83,6 +83,45 @@ class RestoredStoreIT {
         }
     }
 
+    @Test
+    void events_that_the_parts_have_published_are_not_repeated_by_a_store_from_before_the_division()
+            throws IOException {
+        var data = folder.resolve("nodes");
+        var backup = Files.createDirectory(folder.resolve("backup"));
+        try (var broker = KafkaServer.start(folder.resolve("kafka"), 0);
+                var topics = new Topics(broker.address());
+                var cluster = start(broker, topics)) {
+            for (var n = 0; n < 20; n++) deposit(cluster, "a" + n, 1);
+            awaitEvents(topics, 20);
+            cluster.apply(Fault.terminate("A"));
+            cluster.set(Map.of("parvi.node.consumers", "off"));
+            cluster.apply(Fault.restart("A"));
+            for (var n = 0; n < 20; n++) deposit(cluster, "a" + n, 1);
+            cluster.apply(Fault.terminate("A"));
+            copy(data, backup);
+            cluster.set(Map.of("parvi.node.consumers", "on", "parvi.node.consumer-workers", "16"));
+            cluster.apply(Fault.restart("A"));
+            awaitEvents(topics, 40);
+
+            cluster.apply(Fault.terminate("A"));
+            copy(backup, data);
+            cluster.apply(Fault.restart("A"));
+            for (var n = 0; n < 20; n++) deposit(cluster, "a" + n, 1);
+            await().atMost(SOON)
+                    .until(() -> headers(topics, "ce_id").stream().distinct().count() == 60);
+
+            assertThat(headers(topics, "ce_id")).doesNotHaveDuplicates();
+            assertThat(headers(topics, WrittenEvents.WORKER).stream().distinct())
+                    .hasSizeGreaterThan(8);
+        }
+    }
+
+    private static List<String> headers(Topics topics, String name) {
+        return topics.read("events").stream()
+                .map(record -> Topics.header(record, name))
+                .toList();
+    }
+
     private TestCluster start(KafkaServer broker, Topics topics) {
         topics.create("deposits", "events");
         return TestCluster.startInOneJvm(

@@ -46,7 +46,8 @@ public record NodeSettings(
         Duration starvedAfter,
         Duration drainNotice,
         Duration drainRequests,
-        boolean runsConsumers) {
+        boolean runsConsumers,
+        int consumerWorkers) {
 
     static final String AT = "parvi.node.";
 
@@ -70,6 +71,7 @@ public record NodeSettings(
         requirePositive("liveness.starved-after", starvedAfter);
         requirePositive("drain.requests", drainRequests);
         require(!drainNotice.isNegative(), "drain.notice", "must not be negative");
+        require(consumerWorkers == 4 || consumerWorkers == 16, "consumer-workers", "must be 4 or 16");
         managementNames = List.copyOf(managementNames);
         entityFolders = List.copyOf(entityFolders);
         acceptedChanges = List.copyOf(acceptedChanges);
@@ -101,7 +103,8 @@ public record NodeSettings(
                 config.getDuration(AT + "liveness.starved-after"),
                 config.getDuration(AT + "drain.notice"),
                 config.getDuration(AT + "drain.requests"),
-                runsConsumers(config)));
+                runsConsumers(config),
+                config.getInt(AT + "consumer-workers")));
     }
 
     /** Returns the certificates for the traffic between nodes. Throws an exception that names the setting and the wrong file. */

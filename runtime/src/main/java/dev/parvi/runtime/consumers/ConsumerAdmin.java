@@ -9,6 +9,7 @@ import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.delivery.Positions;
 import dev.parvi.entity.delivery.Purger;
 import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Generations;
@@ -24,6 +25,7 @@ import dev.parvi.protobuf.PendingEvents;
 import dev.parvi.protobuf.ScheduledCommand;
 import dev.parvi.runtime.history.ShownRevisions;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -88,8 +90,13 @@ public final class ConsumerAdmin {
         var isPurger = consumer instanceof Purger;
         if (!isPurger && positions.isImported(consumer.type().name()).join()) view.setStopped(Positions.IMPORTED);
         var oldest = Long.MAX_VALUE;
-        for (var worker = 0; worker < DeliveryStore.WORKERS; worker++) {
+        for (var workers = new ArrayDeque<>(Workers.quarters()); !workers.isEmpty(); ) {
+            int worker = workers.remove();
             var stored = new PositionLog(store, consumer.name(), worker).read().join();
+            if (Positions.isDivided(stored)) {
+                workers.addAll(Workers.partsOf(worker));
+                continue;
+            }
             var position = stored.orElse(ConsumerPosition.getDefaultInstance());
             view.addAllHeld(views(position.getHeldList()));
             if (!position.getStopped().isEmpty()) view.setStopped(position.getStopped());
@@ -136,9 +143,10 @@ public final class ConsumerAdmin {
         var scheduled = new ArrayList<ScheduledCommand>();
         for (var consumer : consumers) {
             if (!entity.startsWith(EntityName.prefixOf(consumer.type().name()))) continue;
-            var log = new PositionLog(store, consumer.name(), store.workerOf(entity));
+            int worker = positions.workerOf(consumer.name(), entity).join();
+            var log = new PositionLog(store, consumer.name(), worker);
             try {
-                pending(consumer, entity, log.read().join()).ifPresent(explanation::addPending);
+                pending(consumer, worker, entity, log.read().join()).ifPresent(explanation::addPending);
             } catch (DeliveryStore.CursorLost lost) {
                 explanation.addPending(PendingEvents.newBuilder().setConsumer(consumer.name()));
             }
@@ -171,8 +179,7 @@ public final class ConsumerAdmin {
     }
 
     private Optional<PendingEvents> pending(
-            EventConsumer<?> consumer, String entity, Optional<ConsumerPosition> position) {
-        var worker = store.workerOf(entity);
+            EventConsumer<?> consumer, int worker, String entity, Optional<ConsumerPosition> position) {
         var pending = PendingEvents.newBuilder().setConsumer(consumer.name());
         for (var held : position.map(ConsumerPosition::getHeldList).orElse(List.of()))
             if (held.getEntity().equals(entity)) {

@@ -5,7 +5,9 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.Positions;
 import dev.parvi.entity.delivery.Purger;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.delivery.StoreAdapter;
@@ -14,7 +16,6 @@ import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
@@ -36,6 +36,9 @@ import org.apache.pekko.cluster.MemberStatus;
 public final class Consumers {
     /** The cluster role of a node that may receive the commands of early deliveries, whether or not it runs consumers. */
     public static final String EARLY_ROLE = Hints.ROLE;
+
+    /** The cluster role of a node that asks for 16 workers. Workers are divided only while all members have it. */
+    public static final String DIVISION_ROLE = "divided-workers";
 
     /** The events of one consumer that a node delivers at a time. Its workers share them equally. */
     private static final int DELIVERIES_MAX = 64;
@@ -54,6 +57,7 @@ public final class Consumers {
     /** The consumers that every member runs. A member that does not run one sends no hints for it. */
     private final Set<String> onAllNodes = ConcurrentHashMap.newKeySet();
 
+    private final Map<String, Divisions> divisions = new HashMap<>();
     private final Hints hints;
     private final PeriodicTask assigning;
     private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
@@ -64,7 +68,7 @@ public final class Consumers {
         var types = new HashMap<String, String>();
         shared.consumers().forEach(each -> types.put(each.name(), each.type().name()));
         this.hints = new Hints(
-                system, types, shared.store()::workerOf, !shared.store().isFeedPrompt(), this::onHint);
+                system, types, shared.store()::sliceOf, !shared.store().isFeedPrompt(), this::onHint);
         this.assigning = PeriodicTask.every(ASSIGNED_EVERY, "consumer-assignment", this::assign);
     }
 
@@ -138,6 +142,7 @@ public final class Consumers {
         var self = cluster.selfMember().uniqueAddress().toString();
         var members = new ArrayList<Member>();
         for (var member : cluster.state().getMembers()) if (SERVING.contains(member.status())) members.add(member);
+        var allWant = Divisions.areWantedBy(cluster.state().getMembers());
         for (var consumer : shared.consumers()) {
             var nodes = new HashMap<String, Address>();
             for (var member : members)
@@ -145,26 +150,46 @@ public final class Consumers {
                     nodes.put(member.uniqueAddress().toString(), member.address());
             if (nodes.size() == members.size()) onAllNodes.add(consumer.name());
             else onAllNodes.remove(consumer.name());
-            var owners = IntStream.range(0, DeliveryStore.WORKERS)
-                    .mapToObj(number -> Assignment.nodeOf(Hints.nameOf(consumer.name(), number), nodes.keySet())
-                            .orElse(""))
-                    .toList();
-            workersHere.put(consumer.name(), Math.max(1, Collections.frequency(owners, self)));
-            for (var n = 0; n < DeliveryStore.WORKERS; n++) {
-                var number = n;
-                var worker = Hints.nameOf(consumer.name(), n);
-                Optional.ofNullable(nodes.get(owners.get(n))).ifPresent(node -> hints.route(worker, node));
-                if (owners.get(n).equals(self)) running.computeIfAbsent(worker, name -> begin(consumer, number));
-                else Optional.ofNullable(running.remove(worker)).ifPresent(WorkerThread::stop);
-            }
+            // Purges are too rare for more workers.
+            assign(consumer, refreshed(consumer.name(), allWant && !(consumer instanceof Purger)), nodes, self);
         }
     }
 
-    private WorkerThread begin(EventConsumer<?> consumer, int number) {
+    private Divisions refreshed(String consumer, boolean isWanted) {
+        var known = divisions.computeIfAbsent(
+                consumer, first -> new Divisions(quarter -> new Positions(shared.store()).stageOf(consumer, quarter)));
+        var begins = isWanted && !known.isWanted();
+        known.refresh(isWanted, System.nanoTime());
+        // A worker divides at its start. The next one begins when this one has ended.
+        if (begins)
+            for (var quarter : Workers.quarters())
+                Optional.ofNullable(running.get(Hints.nameOf(consumer, quarter)))
+                        .ifPresent(WorkerThread::stop);
+        return known;
+    }
+
+    private void assign(EventConsumer<?> consumer, Divisions known, Map<String, Address> nodes, String self) {
+        var readers = known.readers();
+        var owners = Assignment.of(consumer.name(), readers.size() > DeliveryStore.WORKERS, nodes.keySet());
+        var here = readers.stream().filter(number -> self.equals(owners.get(number)));
+        workersHere.put(consumer.name(), Math.max(1, (int) here.count()));
+        for (var number : Workers.all()) {
+            var worker = Hints.nameOf(consumer.name(), number);
+            var owner = owners.getOrDefault(number, "");
+            if (!readers.contains(number)) hints.forget(worker);
+            else Optional.ofNullable(nodes.get(owner)).ifPresent(node -> hints.route(worker, node));
+            if (owner.equals(self) && (readers.contains(number) || known.mayHaveTimers(number)))
+                running.computeIfAbsent(worker, name -> begin(consumer, number, known));
+            else Optional.ofNullable(running.remove(worker)).ifPresent(WorkerThread::stop);
+        }
+    }
+
+    private WorkerThread begin(EventConsumer<?> consumer, int number, Divisions known) {
         var worker = new WorkerThread(
                 shared,
                 consumer,
                 number,
+                known,
                 () -> DELIVERIES_MAX / workersHere.getOrDefault(consumer.name(), 1),
                 () -> onAllNodes.contains(consumer.name()));
         ended = CompletableFuture.allOf(ended, CompletableFuture.runAsync(worker, shared.threads()));

@@ -1,12 +1,12 @@
 package dev.parvi.runtime.consumers;
 
-import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.protobuf.WorkerHint;
 import dev.parvi.tasks.Daemons;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -44,10 +44,10 @@ final class Hints implements AutoCloseable {
     private final ActorSystem system;
     private final boolean isFeedDelayed;
     private final Address self;
-    private final ToIntFunction<String> workerOf;
+    private final ToIntFunction<String> sliceOf;
     private final Consumer<WorkerHint> receiver;
     private final Map<String, List<Share>> sharesByType = new HashMap<>();
-    private final Map<String, Address> nodesByWorker = new ConcurrentHashMap<>();
+    private final Map<String, Share> sharesByWorker = new HashMap<>();
 
     /** Discards hints after its end. */
     private final ScheduledThreadPoolExecutor timer =
@@ -62,22 +62,22 @@ final class Hints implements AutoCloseable {
     Hints(
             ActorSystem system,
             Map<String, String> types,
-            ToIntFunction<String> workerOf,
+            ToIntFunction<String> sliceOf,
             boolean isFeedDelayed,
             Consumer<WorkerHint> receiver) {
         this.isFeedDelayed = isFeedDelayed;
         this.system = system;
         this.self = Cluster.get(system).selfAddress();
-        this.workerOf = workerOf;
+        this.sliceOf = sliceOf;
         this.receiver = receiver;
         for (var consumer : types.keySet()) {
             var shares = sharesByType.computeIfAbsent(
                     types.get(consumer),
                     type -> Stream.generate(Share::new)
-                            .limit(DeliveryStore.WORKERS)
+                            .limit(Workers.all().size())
                             .toList());
             for (var number = 0; number < shares.size(); number++)
-                shares.get(number).workers.add(nameOf(consumer, number));
+                sharesByWorker.put(nameOf(consumer, number), shares.get(number));
         }
         this.inbox = system.actorOf(Props.create(Inbox.class, () -> new Inbox(receiver)), ACTOR);
     }
@@ -87,13 +87,21 @@ final class Hints implements AutoCloseable {
     }
 
     void route(String worker, Address node) {
-        nodesByWorker.put(worker, node);
+        Objects.requireNonNull(sharesByWorker.get(worker)).nodesByWorker.put(worker, node);
+    }
+
+    /** Sends no more hints to this worker. */
+    void forget(String worker) {
+        Objects.requireNonNull(sharesByWorker.get(worker)).nodesByWorker.remove(worker);
     }
 
     /** Thread-safe. */
     void onStored(String type, String entity, long revision) {
         var shares = sharesByType.get(type);
-        if (shares != null) shares.get(workerOf.applyAsInt(entity)).onStored(entity, revision);
+        if (shares == null) return;
+        var slice = sliceOf.applyAsInt(entity);
+        shares.get(Workers.quarterOf(slice)).onStored(entity, revision);
+        shares.get(Workers.partOf(slice)).onStored(entity, revision);
     }
 
     private boolean haveAllMembersTheRole() {
@@ -101,14 +109,13 @@ final class Hints implements AutoCloseable {
         return true;
     }
 
-    private void send(String worker, Map<String, Long> revisions) {
+    private void send(String worker, Address node, Map<String, Long> revisions) {
         var hint = WorkerHint.newBuilder()
                 .setWorker(worker)
                 .putAllRevisions(revisions)
                 .build();
-        var node = nodesByWorker.get(worker);
         if (self.equals(node)) receiver.accept(hint);
-        else if (node != null)
+        else
             system.actorSelection(new RootActorPath(node, "/").child("user").child(ACTOR))
                     .tell(hint.toByteArray(), ActorRef.noSender());
     }
@@ -125,12 +132,13 @@ final class Hints implements AutoCloseable {
         private static final int SENT = 1;
         private static final int PENDING = 2;
 
-        private final List<String> workers = new ArrayList<>();
+        private final Map<String, Address> nodesByWorker = new ConcurrentHashMap<>();
         private final AtomicInteger state = new AtomicInteger(QUIET);
         private Map<String, Long> revisions = new HashMap<>();
         private int namesLength;
 
         void onStored(String entity, long revision) {
+            if (nodesByWorker.isEmpty()) return;
             if (isFeedDelayed) add(entity, revision);
             if (state.get() != PENDING && state.getAndSet(PENDING) == QUIET) timer.execute(() -> sendPending(1));
         }
@@ -154,7 +162,7 @@ final class Hints implements AutoCloseable {
                     () -> sendPending(Math.min(GAP_MILLIS_MAX, gapMillis * 2)), gapMillis, TimeUnit.MILLISECONDS);
             var taken = take();
             if (!taken.isEmpty() && !haveAllMembersTheRole()) taken.clear();
-            workers.forEach(worker -> send(worker, taken));
+            nodesByWorker.forEach((worker, node) -> send(worker, node, taken));
         }
     }
 

@@ -110,6 +110,11 @@ final class WorkerLog implements WorkerHost.Observer, AutoCloseable {
     }
 
     @Override
+    public void onDivided() {
+        LOG.info("Consumer {} now has one worker for each of the slices {}", consumer, slices);
+    }
+
+    @Override
     public void onStopped(boolean isStopped) {
         metrics.showStopped(isStopped);
         if (isStopped) held.onLoggedFailure("all events wait for a reset; see parvi consumers");

@@ -32,6 +32,8 @@ final class WorkerThread implements WorkerHost, Runnable {
 
     private final Shared shared;
     private final EventConsumer<?> consumer;
+    private final int number;
+    private final Divisions divisions;
     private final IntSupplier deliveriesMax;
     private final BooleanSupplier getsAllHints;
     private final AtomicBoolean isHinted = new AtomicBoolean();
@@ -61,10 +63,13 @@ final class WorkerThread implements WorkerHost, Runnable {
             Shared shared,
             EventConsumer<?> consumer,
             int number,
+            Divisions divisions,
             IntSupplier deliveriesMax,
             BooleanSupplier getsAllHints) {
         this.getsAllHints = getsAllHints;
         this.shared = shared;
+        this.number = number;
+        this.divisions = divisions;
         this.consumer = consumer;
         this.deliveriesMax = deliveriesMax;
         this.observer = new WorkerLog(consumer.name(), PositionLog.slicesOf(number));
@@ -161,6 +166,16 @@ final class WorkerThread implements WorkerHost, Runnable {
     @Override
     public boolean getsAllHints() {
         return getsAllHints.getAsBoolean();
+    }
+
+    @Override
+    public boolean divides() {
+        return divisions.isWanted();
+    }
+
+    @Override
+    public void onReplaced() {
+        divisions.onReplaced(number);
     }
 
     @Override

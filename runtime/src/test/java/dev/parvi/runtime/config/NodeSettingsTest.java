@@ -37,6 +37,7 @@ class NodeSettingsTest {
             Map.entry("parvi.node.drain.notice", "7s"),
             Map.entry("parvi.node.drain.requests", "8s"),
             Map.entry("parvi.node.consumers", "off"),
+            Map.entry("parvi.node.consumer-workers", "16"),
             Map.entry("parvi.node.accepted-changes", "[account]"),
             Map.entry("parvi.node.removed-consumers", "[mails]"),
             Map.entry("pekko.remote.artery.advanced.tcp.outbound-client-hostname", "127.0.0.4"));
@@ -66,7 +67,8 @@ class NodeSettingsTest {
                         Duration.ofSeconds(20),
                         Duration.ZERO,
                         Duration.ofSeconds(10),
-                        true));
+                        true,
+                        4));
     }
 
     @Test
@@ -95,7 +97,8 @@ class NodeSettingsTest {
                         Duration.ofSeconds(6),
                         Duration.ofSeconds(7),
                         Duration.ofSeconds(8),
-                        false));
+                        false,
+                        16));
     }
 
     @ParameterizedTest
@@ -104,6 +107,8 @@ class NodeSettingsTest {
         "port, abc",
         "management.port, -1",
         "log, loud",
+        "consumer-workers, 8",
+        "consumer-workers, many",
         "host, ''",
         "host, parvi_node_1",
         "formation.contact-points, '[\"::1:9080\"]'",

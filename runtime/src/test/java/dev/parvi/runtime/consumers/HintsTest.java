@@ -50,6 +50,20 @@ class HintsTest {
     }
 
     @Test
+    void a_divided_worker_gets_no_hints_and_the_part_of_the_entity_does() {
+        try (var hints = start(here)) {
+            for (var worker : List.of("mail/2", "mail/12", "mail/13", "stock/2")) hints.route(worker, addressOf(0));
+            hints.forget("mail/2");
+
+            hints.onStored("order", "order/2", 7);
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> here.size() >= 2);
+            var revisions = Map.of("order/2", 7L);
+            assertThat(here).containsExactlyInAnyOrder(hint("stock/2", revisions), hint("mail/12", revisions));
+        }
+    }
+
+    @Test
     void many_events_share_a_hint_and_one_follows_the_last() {
         try (var hints = start(here)) {
             hints.route("audit/0", addressOf(0));
@@ -106,7 +120,7 @@ class HintsTest {
                 pekko.remote.artery { canonical { hostname = "127.0.0.1", port = 0 }, bind.bind-timeout = 1m }
                 """).withFallback(ConfigFactory.load()));
         systems.add(system);
-        return new Hints(system, TYPES, entity -> entity.charAt(entity.length() - 1) - '0', true, received::add);
+        return new Hints(system, TYPES, entity -> 4 * (entity.charAt(entity.length() - 1) - '0'), true, received::add);
     }
 
     private Address addressOf(int node) {

@@ -5,6 +5,7 @@ import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.Schedule;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.entity.ownership.Roster;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The store as one node reaches it. A request that fails may have been executed, may be executed later, or never. */
 final class StoreConnection implements DeliveryStore {
@@ -155,8 +157,8 @@ final class StoreConnection implements DeliveryStore {
     }
 
     @Override
-    public int workerOf(String entity) {
-        return cluster.workerOf(entity);
+    public int sliceOf(String entity) {
+        return Workers.firstSlice(cluster.workerOf(entity));
     }
 
     @Override
@@ -212,6 +214,11 @@ final class StoreConnection implements DeliveryStore {
         @Override
         public CompletableFuture<List<Timer>> of(String owner, String entity) {
             return request(() -> disk.timers(owner).of(entity));
+        }
+
+        @Override
+        public CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max) {
+            return request(() -> disk.timers(owner).page(after, max));
         }
 
         @Override

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The timers of one worker, by the rules of {@link Schedule}. */
 final class StoredTimers {
@@ -32,6 +33,15 @@ final class StoredTimers {
         return timers.stream()
                 .filter(timer -> timer.timeMillis() <= untilMillis)
                 .sorted(Comparator.comparingLong(Timer::timeMillis))
+                .limit(max)
+                .toList();
+    }
+
+    List<Timer> page(@Nullable Timer after, int max) {
+        var order = Comparator.comparing(Timer::entity).thenComparing(Timer::name);
+        return timers.stream()
+                .filter(timer -> after == null || order.compare(timer, after) > 0)
+                .sorted(order)
                 .limit(max)
                 .toList();
     }

@@ -245,7 +245,9 @@ final class Feed {
             this.slices = slices;
             this.prefix = prefix;
             this.max = max;
-            this.at = !at.walks() && at.place() < slices.first() ? Cursor.epoch(at.epoch(), slices.first()) : at;
+            // The cursor may be from a reader of more slices.
+            var isOutside = !at.walks() && (at.place() < slices.first() || at.place() > slices.last());
+            this.at = isOutside ? Cursor.epoch(at.epoch() + (at.place() > slices.last() ? 1 : 0), slices.first()) : at;
             this.seen = seen;
         }
 

@@ -42,7 +42,7 @@ final class PartitionSizes {
                         warning(
                                 "timer_time",
                                 "the scheduled commands of a consumer",
-                                "Divide them among several consumers",
+                                "Set parvi.node.consumer-workers = 16, or divide them among several consumers",
                                 mebibytesMax),
                         (first, second) -> Stream.concat(first, second).toList());
     }

@@ -6,8 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.delivery.PositionLog;
+import dev.parvi.entity.delivery.Positions;
 import dev.parvi.entity.delivery.Schedule.Change;
 import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.delivery.Workers;
 import dev.parvi.http.ExternalMessages;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.http.json.MessageShape;
@@ -17,6 +20,7 @@ import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.StoreSettings;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.persistence.schema.ConsumerCheck;
 import dev.parvi.persistence.schema.RpcCheck;
 import dev.parvi.persistence.schema.SchemaCheck.Problem;
@@ -251,6 +255,29 @@ class CatalogIT {
         schedule(2, Change.cancel("item/a", "next", 2));
 
         assertThat(rpcs(renamed).problems()).isEmpty();
+    }
+
+    @Test
+    void the_scheduled_commands_of_a_divided_worker_are_those_of_its_parts() throws Exception {
+        var renamed = release(OTHER_RPC);
+        assertThat(rpcs(first).record()).isTrue();
+        schedule(1, Change.set(timer("Restock")));
+        var logs = new StoreAdapter(store);
+        var quarter = new PositionLog(logs, "steps", logs.workerOf("item/a"));
+        quarter.recoverHead()
+                .thenCompose(known -> quarter.write(Positions.DIVIDED))
+                .join();
+        assertThat(rpcs(renamed).problems()).isEmpty();
+
+        new PositionLog(logs, "steps", Workers.partOf(logs.sliceOf("item/a")))
+                .change(List.of(Change.set(timer("Restock"))))
+                .join();
+
+        assertThat(rpcs(renamed).problems())
+                .singleElement()
+                .extracting(Problem::what)
+                .asString()
+                .contains("Restock is missing");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.servers.postgres.PostgresServer;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsumerIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final int EVENTS = 200;
+    private static final String DIVIDED = "now has one worker for each of the slices";
 
     @TempDir
     Path folder;
@@ -170,6 +172,63 @@ class ConsumerIT {
             assertThat(Instant.now()).isAfterOrEqualTo(time);
             second.killHard();
             awaitCopies(survivor);
+        }
+    }
+
+    @Test
+    void workers_are_divided_when_all_nodes_ask_for_it_and_each_effect_happens_once() throws InterruptedException {
+        divideAndKill();
+    }
+
+    @Tag("long")
+    @Test
+    void workers_are_divided_on_postgres_too() throws InterruptedException {
+        onPostgres(this::divideAndKill);
+    }
+
+    @Tag("long")
+    @Test
+    void workers_are_divided_on_cassandra_too() throws InterruptedException {
+        onCassandra(this::divideAndKill);
+    }
+
+    private void divideAndKill(String... options) throws InterruptedException {
+        var sixteen = Stream.concat(Stream.of(options), Stream.of("--set", "parvi.node.consumer-workers=16"))
+                .toArray(String[]::new);
+        try (var first = RunningNode.start(folder, options)) {
+            var node = RunningNode.awaitReady(folder, first);
+            add(node, "broken", "copy to ");
+            add(node, "broken", "copy to copies");
+            add(node, "later", "copy to copies at 2100-01-01T00:00:00Z");
+            try (var second = RunningNode.start(folder, sixteen)) {
+                var asking = RunningNode.awaitReady(folder, second);
+                await().atMost(SOON).until(() -> asking.members() == 2);
+                for (var n = 0; n < EVENTS / 4; n++) copy(asking, n);
+                await().atMost(SOON).until(() -> asking.get("copies").contains("\"" + EVENTS / 4 + "\""));
+                var time = Instant.now().plus(Duration.ofSeconds(20));
+                for (var n = 0; n < EVENTS / 4; n++) add(asking, "source" + n, "copy to copies at " + time);
+                assertThat(first.out() + second.out()).doesNotContain(DIVIDED);
+
+                first.killHard();
+                for (var n = 0; n < EVENTS / 4; n++) copy(asking, n);
+                await().atMost(SOON).until(() -> second.out().split(DIVIDED, -1).length > DeliveryStore.WORKERS);
+                second.killHard();
+            }
+        }
+        // Nodes with the default run the workers that are divided.
+        try (var third = RunningNode.start(folder, options);
+                var fourth = RunningNode.start(folder, options)) {
+            RunningNode.awaitReady(folder, third);
+            var node = RunningNode.awaitReady(folder, fourth);
+            for (var n = 1; n < EVENTS / 4; n++) copy(node, n);
+            assertThat(consumers(node, "copying-consumer")).contains("counter/broken");
+            assertThat(consumers(node, "copying-consumer", "--skip", "counter/broken"))
+                    .startsWith("0");
+            awaitCopies(node);
+            await().atMost(SOON)
+                    .until(() -> !node.management("GET", "/consumers").body().contains("waitingSince"));
+            assertThat(node.get("copies")).contains("\"" + EVENTS + "\"");
+            assertThat(node.management("GET", "/explain/counter/later").body()).contains("2100-01-01T00:00:00Z");
         }
     }
 
