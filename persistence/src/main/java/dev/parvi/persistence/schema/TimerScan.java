@@ -62,7 +62,7 @@ final class TimerScan {
             if (isOver.getAsBoolean()) return;
             var after = last;
             var page = UnusableStore.retryFor(
-                    () -> StoreReads.get(store.timers().page(owner, after, PAGE)), EventScan.TIMEOUT);
+                    () -> StoreReads.get(store.timers().peek(owner, after, PAGE)), EventScan.TIMEOUT);
             page.forEach(this::check);
             progress.add(page.size());
             last = page.size() < PAGE ? null : page.get(PAGE - 1);

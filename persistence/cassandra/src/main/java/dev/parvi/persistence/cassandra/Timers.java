@@ -123,7 +123,7 @@ final class Timers implements TimerStore {
         return openTimes(owner).thenCompose(open -> {
             var reading = open.read();
             if (open.beginSweep(nanos.getAsLong())) sweep(owner, open, Math.min(reading.from.millis(), untilMillis));
-            return due(owner, reading.from, untilMillis, max, true).thenCompose(found -> {
+            return due(owner, reading.from, untilMillis, max, Purpose.SENDING).thenCompose(found -> {
                 var first = found.isEmpty() ? Place.before(untilMillis) : Place.of(found.get(0));
                 return open.advance(reading, first)
                         .map(limit -> requests.send(cql.moveDone(owner, limit)).thenApply(moved -> found))
@@ -133,44 +133,42 @@ final class Timers implements TimerStore {
     }
 
     private void sweep(String owner, OpenTimes open, long endMillis) {
-        var unused = sweep.first((from, until) -> due(owner, Place.before(from), until, 1, true), endMillis)
+        var unused = sweep.first((from, until) -> due(owner, Place.before(from), until, 1, Purpose.SENDING), endMillis)
                 .thenAccept(found -> found.forEach(timer -> open.lower(timer.timeMillis())))
                 .whenComplete((done, closed) -> open.endSweep());
     }
 
     /**
      * Reads a long period in parts if Cassandra cannot skip its deleted rows within the time limit of one request.
-     *
-     * @param isExact false to include a timer that is postponed during the read, whose new row may be missed
      */
-    private CompletableFuture<List<Timer>> due(String owner, Place from, long untilMillis, int max, boolean isExact) {
+    private CompletableFuture<List<Timer>> due(String owner, Place from, long untilMillis, int max, Purpose purpose) {
         return requests.send(cql.findTimes(owner, from, untilMillis, max))
-                .thenCompose(page -> due(owner, page, max, isExact, new ArrayList<>()))
+                .thenCompose(page -> due(owner, page, max, purpose, new ArrayList<>()))
                 .exceptionallyCompose(failure -> {
                     var cause = Failures.cause(failure);
                     var isLate = cause instanceof ReadTimeoutException || cause instanceof DriverTimeoutException;
                     return isLate && untilMillis - from.millis() >= SPLIT_MILLIS_MIN
-                            ? dueInHalves(owner, from, untilMillis, max, isExact)
+                            ? dueInHalves(owner, from, untilMillis, max, purpose)
                             : CompletableFuture.failedFuture(failure);
                 });
     }
 
     private CompletableFuture<List<Timer>> dueInHalves(
-            String owner, Place from, long untilMillis, int max, boolean isExact) {
+            String owner, Place from, long untilMillis, int max, Purpose purpose) {
         var middle = from.millis() + (untilMillis - from.millis()) / 2;
-        return due(owner, from, middle, max, isExact)
+        return due(owner, from, middle, max, purpose)
                 .thenCompose(first -> first.size() == max
                         ? CompletableFuture.completedFuture(first)
-                        : due(owner, Place.before(middle + 1), untilMillis, max - first.size(), isExact)
+                        : due(owner, Place.before(middle + 1), untilMillis, max - first.size(), purpose)
                                 .thenApply(second -> Stream.concat(first.stream(), second.stream())
                                         .toList()));
     }
 
     private CompletableFuture<List<Timer>> due(
-            String owner, AsyncResultSet page, int max, boolean isExact, List<Timer> found) {
+            String owner, AsyncResultSet page, int max, Purpose purpose, List<Timer> found) {
         var rows = new ArrayList<Row>();
         page.currentPage().forEach(rows::add);
-        var checked = rows.stream().map(row -> current(owner, row, isExact)).toList();
+        var checked = rows.stream().map(row -> current(owner, row, purpose)).toList();
         return CompletableFuture.allOf(checked.toArray(CompletableFuture[]::new))
                 .thenCompose(all -> {
                     checked.stream()
@@ -179,7 +177,7 @@ final class Timers implements TimerStore {
                             .forEach(found::add);
                     return found.size() == max || !page.hasMorePages()
                             ? CompletableFuture.completedFuture(found)
-                            : requests.nextPage(page).thenCompose(next -> due(owner, next, max, isExact, found));
+                            : requests.nextPage(page).thenCompose(next -> due(owner, next, max, purpose, found));
                 });
     }
 
@@ -187,27 +185,39 @@ final class Timers implements TimerStore {
      * Returns the timer of a row by time. Deletes the row if the timer was removed or set again, also by the same event for a later time. The
      * row itself is read again, because it may come from a replica that has missed a postponement.
      */
-    private CompletableFuture<Stream<Timer>> current(String owner, Row row, boolean isExact) {
+    private CompletableFuture<Stream<Timer>> current(String owner, Row row, Purpose purpose) {
         var found = new Timer(
                 String.valueOf(row.getString("entity")),
                 String.valueOf(row.getString("name")),
                 row.getLong("revision"),
                 row.getLong("time"),
                 ByteString.EMPTY);
-        var again = isExact ? hasTime(owner, found) : CompletableFuture.completedFuture(true);
+        var again = purpose == Purpose.SENDING ? hasTime(owner, found) : CompletableFuture.completedFuture(true);
         return find(owner, found.entity(), found.name())
                 .thenCompose(stored -> stored.filter(timer ->
                                 timer.revision() == found.revision() && timer.timeMillis() <= found.timeMillis())
                         .map(timer -> again.thenApply(
                                 exists -> Stream.ofNullable(exists ? timer.at(found.timeMillis()) : null)))
-                        .orElseGet(() ->
-                                requests.send(cql.removeTime(owner, found)).thenApply(removed -> Stream.empty())));
+                        .orElseGet(() -> purpose == Purpose.CHECKING
+                                ? CompletableFuture.completedFuture(Stream.empty())
+                                : requests.send(cql.removeTime(owner, found)).thenApply(removed -> Stream.empty())));
     }
 
     @Override
     public CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max) {
-        var from = after == null ? Place.before(0) : new Place(after.timeMillis(), after.entity(), after.name() + '\0');
-        return due(owner, from, Long.MAX_VALUE, max, false);
+        return due(owner, after == null ? Place.before(0) : behind(after), Long.MAX_VALUE, max, Purpose.COPYING);
+    }
+
+    @Override
+    public CompletableFuture<List<Timer>> peek(String owner, @Nullable Timer after, int max) {
+        var from = after == null
+                ? storedLimit(owner).thenApply(limit -> Place.before(Math.min(limit, System.currentTimeMillis())))
+                : CompletableFuture.completedFuture(behind(after));
+        return from.thenCompose(place -> due(owner, place, Long.MAX_VALUE, max, Purpose.CHECKING));
+    }
+
+    private static Place behind(Timer timer) {
+        return new Place(timer.timeMillis(), timer.entity(), timer.name() + '\0');
     }
 
     @Override
@@ -262,13 +272,23 @@ final class Timers implements TimerStore {
     }
 
     private CompletableFuture<OpenTimes> openTimes(String owner) {
-        var known = openTimes.computeIfAbsent(
-                owner,
-                id -> requests.send(cql.findDone(id)).thenApply(rows -> {
-                    var row = rows.one();
-                    return new OpenTimes(row == null ? 0 : row.getLong("done"));
-                }));
+        var known = openTimes.computeIfAbsent(owner, id -> storedLimit(id).thenApply(OpenTimes::new));
         if (known.isCompletedExceptionally()) openTimes.remove(owner, known);
         return known;
+    }
+
+    private CompletableFuture<Long> storedLimit(String owner) {
+        return requests.send(cql.findDone(owner)).thenApply(rows -> {
+            var row = rows.one();
+            return row == null ? 0 : row.getLong("done");
+        });
+    }
+
+    private enum Purpose {
+        SENDING,
+        /** Includes a timer that is postponed during the read, whose new row may be missed. */
+        COPYING,
+        /** Like a copy, but deletes no outdated rows. */
+        CHECKING
     }
 }

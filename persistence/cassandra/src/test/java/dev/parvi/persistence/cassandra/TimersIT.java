@@ -52,6 +52,29 @@ final class TimersIT {
     }
 
     @Test
+    void a_check_reads_only_behind_the_removed_timers_and_deletes_nothing() {
+        var now = System.currentTimeMillis();
+        var removed = IntStream.range(0, 2 * OneNode.ROWS_SKIPPED_MAX)
+                .mapToObj(n -> timer("t" + n, now - DAY + n))
+                .toList();
+        var next = timer("next", now + DAY);
+        try (var store = OneNode.open(url)) {
+            set(store, 0, removed);
+            for (var first = 0; first < removed.size(); first += 100)
+                get(store.timers().remove(OWNER, get(store.timers().due(OWNER, now, 100))));
+            assertThat(get(store.timers().due(OWNER, now, 100))).isEmpty();
+            set(store, 1, List.of(timer("next", now + DAY / 2)));
+            set(store, 2, List.of(next));
+
+            assertThat(get(store.timers().peek(OWNER, null, 10))).containsExactly(next);
+            var table = url.substring(url.lastIndexOf('/') + 1) + ".timer_time";
+            assertThat(OneNode.execute(
+                            "SELECT time FROM " + table + " WHERE owner = '" + OWNER + "' AND time > " + now))
+                    .hasSize(2);
+        }
+    }
+
+    @Test
     void an_owner_that_returns_finds_timers_that_were_stored_with_an_earlier_clock() {
         try (var store = OneNode.open(url)) {
             assertThat(get(store.timers().due(OWNER, System.currentTimeMillis(), 10)))
