@@ -1,5 +1,6 @@
 package dev.parvi.entity.delivery;
 
+import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.delivery.Schedule.Change;
 import dev.parvi.entity.delivery.Schedule.Timer;
 import dev.parvi.entity.delivery.WorkerHost.Observer.Part;
@@ -30,19 +31,23 @@ final class Division {
     private static final int PAGE = 500;
 
     private final WorkerHost host;
+    private final EventConsumer<?> consumer;
+    private final int quarter;
     private final DeliveryStore store;
     private final PositionLog log;
     private final List<Integer> parts;
     private final List<PositionLog> partLogs;
 
     /** @param log that of the quarter, with its head known */
-    Division(WorkerHost host, String consumer, int quarter, PositionLog log) {
+    Division(WorkerHost host, EventConsumer<?> consumer, int quarter, PositionLog log) {
+        this.consumer = consumer;
+        this.quarter = quarter;
         this.host = host;
         this.store = host.store();
         this.log = log;
         this.parts = Workers.partsOf(quarter);
         this.partLogs = parts.stream()
-                .map(part -> new PositionLog(store, consumer, part))
+                .map(part -> new PositionLog(store, consumer.name(), part))
                 .toList();
     }
 
@@ -66,7 +71,22 @@ final class Division {
                 .thenCompose(recovered -> alone(log.write(dividing)))
                 .thenRun(() -> partLogs.forEach(part -> store.schedule().recover(part.name())))
                 .thenCompose(begun -> timers(null, page -> eachPart(n -> copy(page, n))))
-                .thenCompose(copied -> eachPart(n -> alone(partLogs.get(n).write(share(position, entitiesOf(n))))));
+                .thenCompose(copied -> WorkerStart.call(consumer, host, () -> withLastMark(position)))
+                .thenCompose(last -> eachPart(n -> alone(partLogs.get(n).write(share(last, entitiesOf(n))))));
+    }
+
+    /**
+     * Ends all sessions of the quarter, and marks what they have handled. One may have begun after that of this worker, and the sessions of the
+     * parts would neither end it nor see its events.
+     */
+    private ConsumerPosition withLastMark(ConsumerPosition position) {
+        if (!(consumer instanceof TransactionalConsumer transactional)
+                || !position.getStopped().isEmpty()) return position;
+        try (var session = transactional.begin(PositionLog.slicesOf(quarter))) {
+            return position.toBuilder()
+                    .setMark(session.resume(position.getMark()))
+                    .build();
+        }
     }
 
     private CompletableFuture<Void> copy(List<Timer> page, int n) {
@@ -79,7 +99,6 @@ final class Division {
         return entity -> Workers.reads(parts.get(n), store.sliceOf(entity));
     }
 
-    /** The mark was resumed in this session, so it lists every event that the quarter has written beyond its position. */
     private static ConsumerPosition share(ConsumerPosition all, Predicate<String> isOwn) {
         var own = all.toBuilder().clearStage().clearHeld().clearRefused().clearAhead();
         for (var held : all.getHeldList()) if (isOwn.test(held.getEntity())) own.addHeld(held);

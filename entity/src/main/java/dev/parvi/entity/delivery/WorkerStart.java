@@ -16,9 +16,14 @@ record WorkerStart(PositionLog log, TransactionalConsumer.Session session, Consu
                 .thenCompose(done ->
                         call(consumer, host, () -> TransactionalConsumer.begin(consumer, PositionLog.slicesOf(number))))
                 .thenCompose(session -> log.recover()
-                        .thenCompose(stored -> resume(consumer, host, log, session, stored))
+                        .thenCompose(stored -> {
+                            if (stored.isEmpty() && Workers.isPart(number))
+                                throw new IllegalStateException(
+                                        "the store has lost the division of the workers; restart all nodes");
+                            return resume(consumer, host, log, session, stored);
+                        })
                         .thenCompose(position -> isToBeDivided(number, host, position)
-                                ? new Division(host, consumer.name(), number, log).complete(position)
+                                ? new Division(host, consumer, number, log).complete(position)
                                 : CompletableFuture.completedFuture(position))
                         .thenApply(position -> new WorkerStart(log, session, position))
                         .whenComplete((start, failure) -> {
