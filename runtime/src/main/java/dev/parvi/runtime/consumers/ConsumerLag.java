@@ -31,17 +31,19 @@ public final class ConsumerLag {
     }
 
     private void update(LongSupplier clockMillis) {
-        if (isOldest()) show(consumers.view(), clockMillis.getAsLong());
-        else consumers.names().forEach(ConsumerMetrics::hideLag);
+        var isOldest = isOldest();
+        for (var name : consumers.names()) {
+            if (!isOldest) ConsumerMetrics.hideLag(name);
+            else if (!name.startsWith(".")) consumers.view(name).ifPresent(view -> show(view, clockMillis.getAsLong()));
+        }
     }
 
     /** The time must be read after the view, because a later event in it would have a negative lag. */
     private static void show(ConsumersView view, long nowMillis) {
         for (var consumer : view.getConsumersList())
-            if (!consumer.getName().startsWith("."))
-                ConsumerMetrics.showLag(
-                        consumer.getName(),
-                        consumer.hasWaitingSince() ? nowMillis - Timestamps.toMillis(consumer.getWaitingSince()) : 0);
+            ConsumerMetrics.showLag(
+                    consumer.getName(),
+                    consumer.hasWaitingSince() ? nowMillis - Timestamps.toMillis(consumer.getWaitingSince()) : 0);
     }
 
     private boolean isOldest() {
