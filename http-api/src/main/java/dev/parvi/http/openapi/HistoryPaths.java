@@ -131,9 +131,14 @@ final class HistoryPaths {
     private JsonObject page(EntityType<?, ?> type) {
         var all = new JsonObject().put("type", "array").put("items", event(type));
         var next = text("The value for the next page: `after` for an entity, `cursor` for a type.");
+        var more = new JsonObject()
+                .put("type", "boolean")
+                .put("description", "Present if the page is empty although events may follow.");
         return new JsonObject()
                 .put("type", "object")
-                .put("properties", new JsonObject().put("events", all).put("next", next))
+                .put(
+                        "properties",
+                        new JsonObject().put("events", all).put("next", next).put("more", more))
                 .put("required", List.of("events", "next"));
     }
 

@@ -29,6 +29,9 @@ public final class EventStreams {
     /** The reconnection time when this node leaves the cluster; other nodes already serve its streams. */
     private static final Duration RETRY_ELSEWHERE = Duration.ofMillis(200);
 
+    /** Well within the time limit of a request, so that the client gets the cursor that was reached. */
+    private static final Duration SEARCH_MAX = Duration.ofSeconds(1);
+
     private static final int FEED_PAGE = 200;
     /** The cursor of clients that need only new events. */
     private static final String NOW = "now";
@@ -62,14 +65,29 @@ public final class EventStreams {
     public CompletableFuture<byte[]> page(HistoryQuery query) {
         var max = Math.min(query.limit(), settings.pageMax());
         if (query.isFeed())
-            return changes(query.type(), query.cursor(), max)
-                    .thenApply(changes -> text.page(changes.events(), changes.next(), true));
+            return search(query.type(), query.cursor(), max, System.nanoTime() + SEARCH_MAX.toNanos())
+                    .thenApply(changes -> text.page(changes.events(), changes.next(), true, isGap(changes)));
         return history.read(query.type(), query.id(), query.after(), max).thenApply(events -> {
             var last = events.isEmpty()
                     ? query.after()
                     : events.get(events.size() - 1).revision();
-            return text.page(events, Long.toString(last), false);
+            return text.page(events, Long.toString(last), false, false);
         });
+    }
+
+    /** Skips the parts of the feed that have only events of other types. */
+    private CompletableFuture<EntityHistory.Changes> search(
+            EntityType<?, ?> type, String cursor, int max, long endNanos) {
+        return changes(type, cursor, max)
+                .thenComposeAsync(
+                        changes -> isGap(changes) && System.nanoTime() - endNanos < 0
+                                ? search(type, changes.next(), max, endNanos)
+                                : CompletableFuture.completedFuture(changes),
+                        executor);
+    }
+
+    private static boolean isGap(EntityHistory.Changes changes) {
+        return changes.events().isEmpty() && !changes.isLast();
     }
 
     /** Completes if a stream can start; fails like {@link #page}. */

@@ -69,7 +69,7 @@ final class EventText {
     }
 
     /** Returns a page with the events and the cursor of the next page. */
-    byte[] page(List<PastEvent> events, String next, boolean isFeed) {
+    byte[] page(List<PastEvent> events, String next, boolean isFeed, boolean isGap) {
         var page = new Json();
         page.ascii("{\"events\":[");
         for (var n = 0; n < events.size(); n++) {
@@ -78,7 +78,7 @@ final class EventText {
         }
         page.ascii("],\"next\":");
         page.bytes(quoted.apply(next));
-        page.ascii("}");
+        page.ascii(isGap ? ",\"more\":true}" : "}");
         return page.toByteArray();
     }
 

@@ -218,6 +218,17 @@ final class EventStreamsTest {
     }
 
     @Test
+    void a_page_of_the_feed_is_empty_only_at_the_end_or_says_that_more_follows() {
+        history.drive("feed", 1);
+
+        assertThat(page(streams.page(feed("-2")))).contains("Drive").endsWith("\"next\":\"1\"}");
+        assertThat(page(streams.page(feed("" + Integer.MIN_VALUE))))
+                .startsWith("{\"events\":[]")
+                .endsWith("\"more\":true}");
+        assertThat(page(streams.page(feed("1")))).isEqualTo("{\"events\":[],\"next\":\"1\"}");
+    }
+
+    @Test
     void pages_contain_the_next_cursor() {
         history.drive("a", 3);
         assertThat(page(streams.page(new HistoryQuery(CAR, "a", 1, "", 1, false))))

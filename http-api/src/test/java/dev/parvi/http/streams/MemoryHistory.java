@@ -77,6 +77,8 @@ final class MemoryHistory implements EntityHistory {
     public CompletableFuture<Changes> changes(EntityType<?, ?> type, String cursor, int max) {
         return soon(() -> {
             var from = cursor.isEmpty() ? 0 : Integer.parseInt(cursor);
+            // The negative places have events of other types.
+            if (from < 0) return new Changes(List.of(), Integer.toString(from + 1), false);
             var all = of("feed");
             var to = Math.min(all.size(), from + Math.min(max, 3));
             return new Changes(all.subList(from, to), Integer.toString(to), to == all.size());
