@@ -79,7 +79,9 @@ final class ConformanceProofTest {
     void a_feed_that_ignores_slices_fails_the_tests_for_slices() {
         assertThat(failures(() ->
                         feedingWith((store, asked) -> store.feed(Slices.ALL, asked.prefix, asked.cursor, asked.max))))
-                .containsExactly("slices_divide_the_entities");
+                .containsExactly(
+                        "a_reader_of_one_slice_continues_from_any_cursor_of_a_reader_of_several",
+                        "slices_divide_the_entities");
     }
 
     @Test
