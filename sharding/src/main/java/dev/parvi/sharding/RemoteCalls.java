@@ -34,14 +34,14 @@ final class RemoteCalls {
     private final ActorSystem system;
     private final EntityMessages places;
     private final Local local;
-    private final Map<String, AtomicReferenceArray<@Nullable Link>> owners = new ConcurrentHashMap<>();
+    private final Map<String, AtomicReferenceArray<@Nullable NodeLink>> owners = new ConcurrentHashMap<>();
     private final Map<Long, Attempt> open = new ConcurrentHashMap<>();
 
     /** Starts at random, so that a reply to an earlier process with the same address matches no command. */
     private final AtomicLong numbers = new AtomicLong(new SecureRandom().nextLong());
 
     /** The other nodes that are up and reachable, by address. */
-    private final Map<String, Link> links = new ConcurrentHashMap<>();
+    private final Map<String, NodeLink> links = new ConcurrentHashMap<>();
 
     /** The part of this node that runs commands and completes attempts. Its methods must be quick. */
     interface Local {
@@ -98,7 +98,7 @@ final class RemoteCalls {
         ownersOf(command).set(places.shardNumber(command.id()), null);
     }
 
-    private AtomicReferenceArray<@Nullable Link> ownersOf(EntityCommand command) {
+    private AtomicReferenceArray<@Nullable NodeLink> ownersOf(EntityCommand command) {
         var known = owners.get(command.type().name());
         return known != null
                 ? known
@@ -158,9 +158,9 @@ final class RemoteCalls {
             }
         }
 
-        private Link link(ActorRef inbox) {
+        private NodeLink link(ActorRef inbox) {
             var self = getSelf();
-            return new Link(
+            return new NodeLink(
                     task -> NodeThreads.executeLast(system.dispatcher(), task), batch -> inbox.tell(batch, self));
         }
 

@@ -58,7 +58,7 @@ final class ShopProcess implements AutoCloseable {
 
     private void awaitPort() throws IOException {
         await().atMost(LIMIT)
-                .until(() -> !process.isAlive() || PORT.matcher(log()).find());
+                .until(this::log, text -> !process.isAlive() || PORT.matcher(text).find());
         var port = PORT.matcher(log());
         if (!port.find()) throw new IllegalStateException("The shop has not started:\n" + log());
         url = "http://127.0.0.1:" + port.group(1);

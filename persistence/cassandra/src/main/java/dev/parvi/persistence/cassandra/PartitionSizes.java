@@ -63,7 +63,6 @@ final class PartitionSizes {
     private CompletableFuture<Long> largest(Node node, String table) {
         return session.executeAsync(
                         SimpleStatement.newInstance(QUERY, keyspace, table).setNode(node))
-                .toCompletableFuture()
                 .thenApply(rows -> {
                     var row = rows.one();
                     return row == null ? 0L : row.getLong("mebibytes");
@@ -71,6 +70,7 @@ final class PartitionSizes {
                 .exceptionally(failure -> {
                     LOG.debug("the partitions of {} at {} are not checked", table, node.getEndPoint(), failure);
                     return 0L;
-                });
+                })
+                .toCompletableFuture();
     }
 }

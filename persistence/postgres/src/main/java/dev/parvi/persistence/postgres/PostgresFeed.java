@@ -40,7 +40,7 @@ final class PostgresFeed {
     private static final int SLICE_BYTE = Long.BYTES - 1;
 
     private final PostgresUrl url;
-    private final FeedDelay delay;
+    private final WriterWait delay;
     private final PostgresReads reads;
     private final PreparedStatement findOrigin;
     private final PreparedStatement findSnapshot;
@@ -54,7 +54,7 @@ final class PostgresFeed {
     /** The server's identifier, set after the check that the labels belong to its transactions. */
     private String system = "";
 
-    PostgresFeed(Connection connection, PostgresUrl url, FeedDelay delay, PostgresReads reads) throws SQLException {
+    PostgresFeed(Connection connection, PostgresUrl url, WriterWait delay, PostgresReads reads) throws SQLException {
         this.url = url;
         this.delay = delay;
         this.reads = reads;

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /** The connection of a reader thread, opened when it is needed. */
 final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
     private final PostgresConnections connections;
-    private final FeedDelay delay;
+    private final WriterWait delay;
     private final Runnable onConnected;
     private final boolean verifySnapshots;
     private @Nullable Session session;
     private @Nullable PostgresReads reads;
 
-    PostgresReader(PostgresConnections connections, FeedDelay delay, Runnable onConnected, boolean verifySnapshots) {
+    PostgresReader(PostgresConnections connections, WriterWait delay, Runnable onConnected, boolean verifySnapshots) {
         this.connections = connections;
         this.delay = delay;
         this.onConnected = onConnected;

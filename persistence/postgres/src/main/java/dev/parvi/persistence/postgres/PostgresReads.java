@@ -20,7 +20,7 @@ final class PostgresReads extends SqlReads {
     private final Connection connection;
     private final PostgresFeed feed;
 
-    PostgresReads(Connection connection, PostgresUrl url, FeedDelay delay, boolean verifySnapshots)
+    PostgresReads(Connection connection, PostgresUrl url, WriterWait delay, boolean verifySnapshots)
             throws SQLException {
         super(url, connection, verifySnapshots, DIALECT);
         this.connection = connection;

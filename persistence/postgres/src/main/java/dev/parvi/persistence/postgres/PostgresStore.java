@@ -40,7 +40,7 @@ final class PostgresStore extends SqlStore<PostgresReads> {
     private PostgresStore(PostgresConnections connections, PersistenceSettings settings, PostgresTables.Fence fence) {
         super(WriteQueue.withLanes(settings, connections.settings().writers(), GROUP_BYTES_MAX));
         this.connections = connections;
-        var delay = new FeedDelay();
+        var delay = new WriterWait();
         var readers = Stream.generate(
                         () -> new PostgresReader(connections, delay, this::onConnected, settings.verifySnapshots()))
                 .limit(connections.settings().readers())

@@ -3,7 +3,7 @@ package dev.parvi.persistence.postgres;
 import java.util.concurrent.TimeUnit;
 
 /** Measures how long the feed has been waiting for a running writer. All connections of a store share it. Thread-safe. */
-final class FeedDelay {
+final class WriterWait {
     private long heldUpAt;
     private long sinceNanos;
 

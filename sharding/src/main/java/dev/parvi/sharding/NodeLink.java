@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Collects the commands and replies for one other node, and sends them in batches. A batch never waits for a timer: it has what was added
  * while the threads of the node were busy with earlier tasks. This class is thread-safe.
  */
-final class Link {
+final class NodeLink {
     /** Half of the smallest frame that nodes accept. A longer item is sent alone. */
     private static final int BYTES_MAX = 128 * 1024;
 
@@ -22,7 +22,7 @@ final class Link {
 
     private volatile boolean isClosed;
 
-    Link(Executor threads, Consumer<CallBatch> receiver) {
+    NodeLink(Executor threads, Consumer<CallBatch> receiver) {
         this.threads = threads;
         this.receiver = receiver;
     }
