@@ -63,14 +63,18 @@ final class PartitionSizes {
     private CompletableFuture<Long> largest(Node node, String table) {
         return session.executeAsync(
                         SimpleStatement.newInstance(QUERY, keyspace, table).setNode(node))
-                .thenApply(rows -> {
-                    var row = rows.one();
-                    return row == null ? 0L : row.getLong("mebibytes");
-                })
-                .exceptionally(failure -> {
-                    LOG.debug("the partitions of {} at {} are not checked", table, node.getEndPoint(), failure);
-                    return 0L;
-                })
+                .handleAsync(
+                        (rows, failure) -> {
+                            if (failure != null)
+                                LOG.debug(
+                                        "the partitions of {} at {} are not checked",
+                                        table,
+                                        node.getEndPoint(),
+                                        failure);
+                            var row = failure == null ? rows.one() : null;
+                            return row == null ? 0L : row.getLong("mebibytes");
+                        },
+                        Runnable::run)
                 .toCompletableFuture();
     }
 }
