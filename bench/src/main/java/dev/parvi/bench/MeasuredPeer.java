@@ -18,6 +18,8 @@ final class MeasuredPeer {
     private static final String PREFIX = "k";
     private static final int WARM_UP_CONNECTIONS = 64;
     private static final int WARM_UP_ROUNDS = 3;
+    /** Each node compiles the same code, and has only a share of the processors for that. */
+    private static final int CLUSTER_WARM_UP_ROUNDS = 15;
 
     private final Product product;
     private final Peer peer;
@@ -49,7 +51,8 @@ final class MeasuredPeer {
 
     /** Runs until the JVMs have compiled their code, and all entities exist. */
     void warmUp(Duration time) {
-        for (var round = 0; round < WARM_UP_ROUNDS; round++)
+        var rounds = product.isCluster() ? CLUSTER_WARM_UP_ROUNDS : WARM_UP_ROUNDS;
+        for (var round = 0; round < rounds; round++)
             for (var kind : PeersBench.KINDS) run(kind, WARM_UP_CONNECTIONS, time);
     }
 

@@ -61,6 +61,10 @@ public enum Product {
         return note;
     }
 
+    public boolean isCluster() {
+        return this == PARVI_CLUSTER || this == PARVI_CASSANDRA || this == RESTATE_CLUSTER;
+    }
+
     /** Returns what must be installed, or an empty string. */
     public String missing() {
         return missing.get();
