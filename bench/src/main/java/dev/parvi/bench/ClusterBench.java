@@ -67,8 +67,11 @@ final class ClusterBench implements Callable<Integer> {
         var folder = Files.createTempDirectory("parvi-bench");
         try (var server = StartedStore.of(store, folder)) {
             try {
-                for (var n = 0; n < count; n++)
+                for (var n = 0; n < count; n++) {
                     nodes.add(MeasuredNode.start(folder.resolve("nodes"), server.settings()));
+                    // Only one node at a time can create Cassandra's tables.
+                    if (n == 0) nodes.get(0).awaitReady();
+                }
                 nodes.forEach(MeasuredNode::awaitReady);
                 load(new WrkRun(folder), nodes.get(0).url());
                 if (transfers > 0) transfer(nodes.get(0));

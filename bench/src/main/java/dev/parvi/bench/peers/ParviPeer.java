@@ -45,8 +45,13 @@ final class ParviPeer {
 
     private static Peer start(Processes processes, String folder, int count, List<String> settings) throws IOException {
         var nodes = new ArrayList<ProcessNode>();
-        for (var n = 0; n < count; n++) nodes.add(ProcessNode.start(Processes.JVM, processes.folder(folder), settings));
-        nodes.forEach(node -> processes.onClose(node::kill));
+        for (var n = 0; n < count; n++) {
+            var node = ProcessNode.start(Processes.JVM, processes.folder(folder), settings);
+            processes.onClose(node::kill);
+            nodes.add(node);
+            // Only one node at a time can create Cassandra's tables.
+            if (n == 0) node.awaitReady();
+        }
         nodes.forEach(ProcessNode::awaitReady);
         return Peer.at(nodes.get(0).url());
     }
