@@ -83,7 +83,7 @@ final class ConsumerBench implements Callable<Integer> {
         try (var server = StartedStore.of(store, folder);
                 var node = MeasuredNode.start(folder.resolve("node"), server.settings())) {
             node.awaitAnswer("GET", "/account/first", "");
-            effects(node.url(), "warmup", 5);
+            effects(node.url(), "warmup", Math.max(5, 4 * seconds));
             print("event to effect, " + eventRate + " events/s", effects(node.url(), "a", seconds));
             print("scheduled commands, " + rate + " a second", timers(node.url()));
         }
