@@ -28,7 +28,7 @@ final class PeersBench implements Callable<Integer> {
     @Option(
             names = "--peers",
             split = ",",
-            defaultValue = "parvi,parvi-cluster,postgres,redis,etcd,restate",
+            defaultValue = "parvi,postgres,redis,etcd,restate",
             description = "The products, of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private List<Product> products = List.of();
 

@@ -61,8 +61,8 @@ public enum Product {
         return note;
     }
 
-    public boolean isCluster() {
-        return this == PARVI_CLUSTER || this == PARVI_CASSANDRA || this == RESTATE_CLUSTER;
+    public boolean isClusterOfJvms() {
+        return this == PARVI_CLUSTER || this == PARVI_CASSANDRA;
     }
 
     /** Returns what must be installed, or an empty string. */
