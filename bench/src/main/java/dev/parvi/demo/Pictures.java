@@ -3,6 +3,8 @@ package dev.parvi.demo;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.parvi.testkit.ProcessNode;
+import dev.parvi.testkit.TestNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,7 +26,7 @@ final class Pictures {
     }
 
     /** Takes the screenshots. Kills and restarts the second node. */
-    void take(Chromium chromium, List<ProcessNode> nodes) {
+    void take(Chromium chromium, List<ProcessNode> nodes) throws IOException {
         var console = nodes.get(0).managementUrl() + "/console/";
         var page = chromium.page(WIDTH, HEIGHT, ColorScheme.LIGHT);
         var phone = chromium.page(390, 844, ColorScheme.DARK);
@@ -38,6 +40,12 @@ final class Pictures {
         page.navigate(console + "#/entity/account/alice");
         page.getByLabel("Revision", new Page.GetByLabelOptions().setExact(true)).fill("3");
         take(page, "entity/account/alice", "entity");
+        TestNode.send(
+                "POST",
+                nodes.get(0).url() + "/transfer/rent/start",
+                "{\"from\": \"alice\", \"to\": \"bob\", \"amount\": 1}");
+        take(page, "timeline/1/transfer/rent", "timeline");
+
         nodes.get(1).kill();
         page.waitForTimeout(LOOK_ON_MILLIS);
         try (var back = nodes.get(1).restart()) {

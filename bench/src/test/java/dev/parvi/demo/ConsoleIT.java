@@ -29,8 +29,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(300)
 final class ConsoleIT {
     private static final int BYTES_MAX = 200_000;
-    private static final List<String> PAGES =
-            List.of("", "moves", "entities/account", "entity/account/alice", "events", "consumers");
+    private static final List<String> PAGES = List.of(
+            "",
+            "moves",
+            "entities/account",
+            "entity/account/alice",
+            "events",
+            "consumers",
+            "scheduled",
+            "kafka",
+            "timeline/1/account/alice");
 
     private static Chromium chromium;
     private static DemoCluster cluster;
@@ -245,7 +253,6 @@ final class ConsoleIT {
         page.unrouteAll();
     }
 
-    @Tag("long")
     @Test
     void entities_are_listed_by_their_fields() throws IOException {
         var open = "{\"seller\": \"bob\", \"endsAt\": \"2100-01-01T00:00:00Z\"}";
@@ -253,13 +260,80 @@ final class ConsoleIT {
                         .statusCode())
                 .isEqualTo(200);
         console.go("entities/auction");
-        var conditions = page.getByLabel("or conditions on fields");
-        conditions.fill("sale.seller=bob&orderBy=endsAt");
-        assertThat(console.row("Entities of type auction", "vase")).isVisible();
-        conditions.fill("sale.price=1");
-        assertThat(page.getByText("add option (parvi.v1.index) = \"sale.price\""))
-                .isVisible();
-        console.expectComplaints("400");
+        var found = console.table("Entities of type auction");
+        page.getByLabel("Index").selectOption("sale.seller, endsAt");
+        page.getByLabel("sale.seller is").fill("bob");
+        assertThat(found).containsText("vase");
+        page.getByLabel("and before").fill("2099-01-01T00:00");
+        assertThat(page.getByText("There is no such entity.")).isVisible();
+        page.getByLabel("Index").selectOption("status, endsAt");
+        page.getByLabel("status is").selectOption("STATUS_OPEN");
+        assertThat(found).containsText("vase");
+        console.picture("entities");
+
+        console.go("scheduled");
+        assertThat(console.row("Scheduled commands", "auction/vase")).containsText("Close");
+        console.picture("scheduled");
+    }
+
+    @Test
+    void an_event_links_to_its_causes_and_effects() throws IOException {
+        deposit("account/giver", 5);
+        TestNode.send(
+                "POST",
+                asked.url() + "/transfer/gift/start",
+                "{\"from\": \"giver\", \"to\": \"taker\", \"amount\": 5}");
+        console.go("entity/account/taker");
+        page.getByLabel("Timeline of revision 1").click();
+        assertThat(console.table("Timeline").locator("tbody td:nth-child(4)"))
+                .hasText(new String[] {"Start", "Withdraw", "Report", "Deposit", "Report"});
+        assertThat(page.locator("tr.chosen")).containsText("transfer/gift #2");
+        console.picture("timeline");
+    }
+
+    @Test
+    void failed_events_are_repeated_together() throws IOException {
+        deposit("account/many", 5);
+        TestNode.send("POST", asked.url() + "/account/brim/deposit", "{\"amount\": \"" + Long.MAX_VALUE + "\"}");
+        for (var id : List.of("m1", "m2"))
+            TestNode.send(
+                    "POST",
+                    asked.url() + "/transfer/" + id + "/start",
+                    "{\"from\": \"many\", \"to\": \"brim\", \"amount\": 1}");
+        console.go("consumers");
+        for (var id : List.of("m1", "m2"))
+            page.getByLabel("Select transfer/" + id).check();
+        assertThat(console.row("Consumers", "transfer-steps")).containsText("failed ones wait");
+
+        page.getByRole(AriaRole.BUTTON, named("Repeat 2 selected events")).click();
+        assertThat(page.getByRole(AriaRole.STATUS)).hasText("Repeated 2 of 2.");
+        // The rejection is the command's only outcome, so the other tests would see these events.
+        for (var id : List.of("m1", "m2"))
+            assertThat(TestNode.send(
+                                    "POST",
+                                    asked.managementUrl() + "/consumers/skip/transfer-steps/transfer/" + id
+                                            + "?revision=2",
+                                    "")
+                            .statusCode())
+                    .isEqualTo(200);
+    }
+
+    @Test
+    void the_topics_of_kafka_have_their_figures() {
+        console.go("kafka");
+        assertThat(page.locator("main")).containsText("This node has no topics");
+        // KafkaIT tests this answer with a broker.
+        page.route(
+                "**/topics",
+                route -> route.fulfill(new Route.FulfillOptions()
+                        .setContentType("application/json")
+                        .setBody("""
+                {"incoming": [{"topic": "positions", "receiver": "driver Move", "lag": "1200", "deadLetterTopic": "positions.dead-letters"}],
+                 "outgoing": [{"topic": "moves", "entityType": "transfer", "consumer": "transfer-steps", "exactlyOnce": true}]}""")));
+        assertThat(console.row("Incoming topics", "positions")).containsText("1,200");
+        assertThat(console.row("Outgoing topics", "moves")).containsText("exactly once");
+        console.picture("kafka");
+        page.unrouteAll();
     }
 
     @Tag("long")
@@ -307,6 +381,7 @@ final class ConsoleIT {
         page.keyboard().press("Enter");
         assertThat(page.getByRole(AriaRole.HEADING, named("account/alice"))).isVisible();
         assertThat(page.getByLabel("State as JSON")).containsText("balance");
+        assertThat(page.getByRole(AriaRole.SEARCH).locator("input")).isEmpty();
     }
 
     @Tag("long")

@@ -22,7 +22,22 @@ final class OpenConsole implements AutoCloseable {
     private static final int SOON_MILLIS = 60_000;
     private static final String ENTITY = "entity/";
     private static final Map<String, String> TITLES = Map.of(
-            "", "Cluster", "moves", "Moves", "entities", "Entities", "events", "Events", "consumers", "Consumers");
+            "",
+            "Cluster",
+            "moves",
+            "Moves",
+            "entities",
+            "Entities",
+            "events",
+            "Events",
+            "consumers",
+            "Consumers",
+            "scheduled",
+            "Scheduled",
+            "kafka",
+            "Kafka",
+            "timeline",
+            "Timeline");
 
     private final Page page;
     private final List<String> complaints = new CopyOnWriteArrayList<>();

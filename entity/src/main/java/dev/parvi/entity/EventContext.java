@@ -32,6 +32,11 @@ public interface EventContext extends EntityClient {
     /** Returns the principal on whose behalf the command ran; empty if the caller was not authenticated. */
     String principal();
 
+    /** Returns the W3C trace context for calls to other systems, which continues the trace of the event; empty if there is none. */
+    default String traceparent() {
+        return "";
+    }
+
     /**
      * Returns a key that identifies this event for this consumer. It is the same for each delivery, so that other systems can recognize a
      * repetition.

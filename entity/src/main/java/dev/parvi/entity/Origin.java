@@ -1,6 +1,7 @@
 package dev.parvi.entity;
 
 import dev.parvi.protobuf.OutcomeRecord;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -17,6 +18,7 @@ public record Origin(String name) {
     /** Names of consumers do not start with it. */
     private static final String CONNECTOR = ".";
 
+    private static final Pattern OF_EVENT = Pattern.compile("([^/]+)/(\\d{1,18})/(.+)", Pattern.DOTALL);
     private static final Pattern SENT = Pattern.compile("([^/]+/\\d+/[^/]+/[^/]+)/\\d+/[^/]+/[^/]+");
     private static final Pattern SCHEDULED = Pattern.compile("([^/]+/\\d+)@\\d+(/[^/]+/[^/]+)/[#=].*", Pattern.DOTALL);
     private static final Pattern RECEIVED = Pattern.compile("(kafka/[^/]+/\\d+/\\d+/-?\\d+)(/\\d+)?");
@@ -49,6 +51,17 @@ public record Origin(String name) {
     public boolean hasFinalOutcomes() {
         return !name.isEmpty() && !equals(UNKNOWN);
     }
+
+    /** Returns the event from which the commands follow, if there is one. */
+    public Optional<Event> event() {
+        var parts = OF_EVENT.matcher(name);
+        return !isConnector() && parts.matches()
+                ? Optional.of(new Event(parts.group(1), Long.parseLong(parts.group(2)), parts.group(3)))
+                : Optional.empty();
+    }
+
+    /** @param revision as clients see it */
+    public record Event(String consumer, long revision, String entity) {}
 
     /** Returns whether the commands follow from a record of another system. */
     public boolean isConnector() {

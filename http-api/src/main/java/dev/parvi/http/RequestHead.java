@@ -2,6 +2,7 @@ package dev.parvi.http;
 
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.http.json.Text;
+import dev.parvi.traces.Traceparent;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -37,7 +38,6 @@ record RequestHead(
     private static final long NANOS = 1_000_000_000L;
     private static final int REVISION_DIGITS_MAX = 18;
     private static final Pattern MIN_REVISION = Pattern.compile("(?:W/(?=\"))?(\"?)(\\d{1,18})\\1");
-    private static final int TRACE_LENGTH = 55;
     static final int PRINCIPAL_LENGTH_MAX = 256;
 
     /** Parses the headers. Throws a {@link Refusal} that names the header if one is invalid. */
@@ -184,35 +184,6 @@ record RequestHead(
                 "Request-Timeout", "expected seconds above 0 and up to " + max.toSeconds() + ", such as 2 or 0.5");
     }
 
-    /** Returns the traceparent, or empty if it is invalid. The W3C recommendation requires this, so that tracing never fails a request. */
-    static String trace(String parent) {
-        if (parent.length() < TRACE_LENGTH) return "";
-        var wellFormed = isHex(parent, 0, 2)
-                && parent.charAt(2) == '-'
-                && isHex(parent, 3, 35)
-                && parent.charAt(35) == '-'
-                && isHex(parent, 36, 52)
-                && parent.charAt(52) == '-'
-                && isHex(parent, 53, TRACE_LENGTH);
-        if (!wellFormed || parent.startsWith("ff") || isZero(parent, 3, 35) || isZero(parent, 36, 52)) return "";
-        var isLater = !parent.startsWith("00");
-        if (parent.length() == TRACE_LENGTH) return parent;
-        return isLater && parent.charAt(TRACE_LENGTH) == '-' ? parent : "";
-    }
-
-    private static boolean isHex(String text, int from, int to) {
-        for (var i = from; i < to; i++) {
-            var c = text.charAt(i);
-            if (!Text.isDigit(c) && (c < 'a' || c > 'f')) return false;
-        }
-        return true;
-    }
-
-    private static boolean isZero(String text, int from, int to) {
-        for (var i = from; i < to; i++) if (text.charAt(i) != '0') return false;
-        return true;
-    }
-
     /** Returns the fault of an idempotency key or a principal, or empty if it is valid. */
     static String faultOf(String key, int lengthMax) {
         if (key.equals("\"\"")) return "is empty";
@@ -276,7 +247,7 @@ record RequestHead(
                 case "min-revision" -> minRevision = single(header, minRevision);
                 case "if-none-match" -> ifNoneMatch = joined(ifNoneMatch, header.value());
                 case "request-timeout" -> requestTimeout = single(header, requestTimeout);
-                case "traceparent" -> trace = trace(header.value());
+                case "traceparent" -> trace = Traceparent.valid(header.value());
                 case "last-event-id" -> lastEventId = single(header, lastEventId);
                 case "accept" -> accept = joined(accept, header.value());
                 case "content-encoding" -> requireIdentity(header.value());

@@ -13,12 +13,15 @@ import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import io.opentelemetry.proto.resource.v1.Resource;
 import io.opentelemetry.proto.trace.v1.ResourceSpans;
 import io.opentelemetry.proto.trace.v1.Span;
+import io.opentelemetry.proto.trace.v1.Status;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -110,6 +113,62 @@ final class TracesIT {
             if (!entity.node().equals(serverSpan.node())) crossed++;
         }
         assertThat(crossed).as("entities on the other node").isBetween(1, ENTITIES - 1);
+    }
+
+    @Test
+    void a_trace_continues_through_consumers_and_timers() throws IOException {
+        deposit("payer", parent(2_000, "00"));
+        post("/transfer/t1/start", "{\"from\": \"payer\", \"to\": \"payee\", \"amount\": 1}", 2_001);
+        post("/reminder/r1/set", "{\"text\": \"tea\", \"seconds\": 1}", 2_002);
+
+        assertThat(awaitChain(2_001, "account/payee"))
+                .containsExactly(
+                        "transfer Start", "consumer transfer-steps", "consumer transfer-steps", "entity Deposit");
+        assertThat(awaitChain(2_002, "reminder/r1"))
+                .containsExactly("reminder Set", "timer reminder Ring", "entity Ring");
+    }
+
+    @Test
+    void a_failed_delivery_is_an_error_in_the_trace_and_in_the_log() throws IOException {
+        deposit("giver", parent(2_003, "00"));
+        post("/account/full/deposit", "{\"amount\": \"" + Long.MAX_VALUE + "\"}", 2_004);
+        post("/transfer/t2/start", "{\"from\": \"giver\", \"to\": \"full\", \"amount\": 1}", 2_005);
+
+        await().atMost(Duration.ofSeconds(180))
+                .untilAsserted(() -> assertThat(ofTrace(trace(2_005)))
+                        .filteredOn(found -> found.span().getStatus().getCode() == Status.StatusCode.STATUS_CODE_ERROR)
+                        .map(found -> found.name() + " " + found.attribute("parvi.entity"))
+                        .contains("consumer transfer-steps transfer/t2"));
+        assertThat((asked.logged() + other.logged()).lines())
+                .anyMatch(line -> line.contains("Consumer transfer-steps failed")
+                        && line.contains(
+                                "\"entity\":\"transfer/t2\",\"revision\":\"2\",\"trace_id\":\"" + trace(2_005)));
+    }
+
+    /** Returns the names of the spans from the request to the last command of this entity. */
+    private static List<String> awaitChain(int number, String entity) {
+        return await().atMost(Duration.ofSeconds(180))
+                .until(() -> chain(ofTrace(trace(number)), entity), names -> names.size() > 2);
+    }
+
+    private static List<String> chain(List<ExportedSpan> spans, String entity) {
+        var byId = spans.stream().collect(Collectors.toMap(ExportedSpan::id, found -> found));
+        var names = new ArrayDeque<String>();
+        var next = spans.stream()
+                .filter(found -> found.name().equals("entity")
+                        && found.attribute("parvi.entity").equals(entity))
+                .max(Comparator.comparing(found -> found.span().getStartTimeUnixNano()))
+                .orElse(null);
+        for (; next != null; next = byId.get(next.parent())) {
+            names.addFirst(next.name().equals("entity") ? "entity " + next.attribute("parvi.method") : next.name());
+            if (next.parent().equals(SPAN)) return List.copyOf(names);
+        }
+        return List.of();
+    }
+
+    private static void post(String path, String body, int trace) throws IOException {
+        var answer = TestNode.send("POST", asked.url() + path, body, "traceparent", parent(trace, "01"));
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     }
 
     @Test

@@ -64,7 +64,9 @@ public interface EventStore extends EventLog, SnapshotLog, EntityListing, Change
         try {
             return UnusableStore.retryFor(() -> work.apply(kind), settings.giveUpAfter());
         } catch (IllegalArgumentException wrong) {
-            throw new UnusableStore(String.valueOf(wrong.getMessage()), wrong);
+            var failure = UnusableStore.ofSetting(String.valueOf(wrong.getMessage()));
+            failure.initCause(wrong);
+            throw failure;
         }
     }
 

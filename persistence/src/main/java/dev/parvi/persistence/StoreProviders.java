@@ -24,8 +24,8 @@ final class StoreProviders {
                 throw new UnusableStore("parvi.persistence.store needs the dependency dev.parvi:parvi-persistence-"
                         + name + ", which is not on the class path");
         // An unknown form may have a password anywhere.
-        throw new UnusableStore("parvi.persistence.store is \"" + url.replaceFirst("(?s)([:=]).+", "$1...") + "\": use "
-                + all.stream().map(Provider::example).collect(Collectors.joining(", or ")));
+        throw UnusableStore.ofSetting("parvi.persistence.store is \"" + url.replaceFirst("(?s)([:=]).+", "$1...")
+                + "\": use " + all.stream().map(Provider::example).collect(Collectors.joining(", or ")));
     }
 
     private static List<Provider> all() {

@@ -24,6 +24,11 @@ public interface TimerStore extends Schedule {
         return page(owner, after, max);
     }
 
+    /** Returns the earliest timers in the order of their times, for any process. Never writes. */
+    default CompletableFuture<List<Timer>> earliest(String owner, int max) {
+        return due(owner, Long.MAX_VALUE, max);
+    }
+
     /**
      * Makes sure that a timer which a copy has set will be due. A store may hide a timer that was cancelled and then set again with the same
      * revision and time. It then becomes due a few milliseconds later. No worker of the owner may run.

@@ -1,6 +1,5 @@
 package dev.parvi.runtime;
 
-import dev.parvi.entity.Entity;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.protobuf.NodeName;
@@ -18,8 +17,8 @@ import dev.parvi.runtime.management.HistoryRoutes;
 import dev.parvi.runtime.management.ManagementRoutes;
 import dev.parvi.runtime.management.ManagementServer;
 import dev.parvi.runtime.management.NodeComponents;
+import dev.parvi.runtime.management.ProcessRoutes;
 import java.net.URI;
-import java.util.List;
 import org.apache.pekko.cluster.Cluster;
 
 /** Opens the management port, and assembles its routes as soon as the components of the node exist. */
@@ -38,7 +37,7 @@ final class ManagementPort {
 
     static void serve(
             NodeComponents node,
-            List<Entity<?, ?>> entities,
+            ServedCode code,
             ConsumerAdmin positions,
             Readiness readiness,
             Liveness liveness,
@@ -57,8 +56,9 @@ final class ManagementPort {
         if (node.hosting().servesOperators()) {
             var snapshots = EventStoreExtension.of(node.system()).snapshots();
             new ExplainRoutes(node, explainer, snapshots, positions).addTo(server);
-            new HistoryRoutes(entities, node.store(), snapshots).addTo(server);
+            new HistoryRoutes(code.entities(), node.store(), snapshots).addTo(server);
             new ConsumerRoutes(positions).addTo(server);
+            new ProcessRoutes(node, code.consumers(), code.connectors()::topics).addTo(server);
             console(node, console).addTo(server);
         }
         server.start();

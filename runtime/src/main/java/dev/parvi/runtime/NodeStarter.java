@@ -5,6 +5,7 @@ import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.LocalClient;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.metrics.MetricsPage;
+import dev.parvi.otlp.ServiceInstance;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.StoredRole;
@@ -13,10 +14,10 @@ import dev.parvi.runtime.backup.NodeBackup;
 import dev.parvi.runtime.cluster.ClusterEntry;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.code.UserCode;
-import dev.parvi.runtime.config.Build;
 import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
+import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.health.Liveness;
@@ -70,7 +71,8 @@ final class NodeStarter {
         var termination = new NodeTermination();
         termination.thenRun(code::close);
         try {
-            return new NodeStarter(config, hosting, termination).start(code, onStandby);
+            return new NodeStarter(ServiceSettings.withManifest(config, code.entities()), hosting, termination)
+                    .start(code, onStandby);
         } catch (RuntimeException | Error failure) {
             var wasInterrupted = Thread.interrupted();
             termination.complete(Optional.empty());
@@ -88,10 +90,12 @@ final class NodeStarter {
         var signIn = NodeSettings.reading(() -> SignIn.start(http.security()));
         termination.thenRun(signIn::close);
         var management = ManagementPort.open(all, hosting, signIn, termination);
-        var metrics = MetricsPage.open(config, all.metrics(), settings.name(), Build.version());
+        var instance = new ServiceInstance(
+                settings.service().name(), settings.service().version(), settings.name());
+        var metrics = MetricsPage.open(config, all.metrics(), instance);
         termination.thenRun(() -> metrics.join().close());
-        termination.thenRun(Traces.open(all.traces(), settings.name(), Build.version())::close);
-
+        termination.thenRun(Traces.open(all.traces(), instance)::close);
+        CertificateWatch.start(all, termination);
         var code = ServedCode.of(userCode, config, http);
         var roles = new ArrayList<>(code.roles(settings));
         if (backup.isPresent()) roles.add(NodeBackup.ROLE);
@@ -207,7 +211,7 @@ final class NodeStarter {
         var positions = new ConsumerAdmin(consumers, node.store());
         var liveness = Liveness.watch(system.dispatcher()::execute, node.store(), settings.starvedAfter());
         termination.thenRun(liveness::close);
-        ManagementPort.serve(node, code.entities(), positions, readiness, liveness, all.console());
+        ManagementPort.serve(node, code, positions, readiness, liveness, all.console());
 
         var inFolder = entry.register(node.contactPoint());
         var shutdown = new GracefulShutdown(node, readiness);

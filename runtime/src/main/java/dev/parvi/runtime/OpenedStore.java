@@ -7,7 +7,6 @@ import dev.parvi.persistence.schema.StoredIndexes;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.cluster.StoreOwnership;
 import dev.parvi.runtime.code.StoredSchemas;
-import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -39,7 +38,7 @@ record OpenedStore(Map<String, String> unservedTypes, boolean hasIndexes) {
         try {
             return access.get();
         } catch (UnusableStore e) {
-            throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(e.getMessage()));
+            throw StartFailure.of(e);
         }
     }
 }

@@ -22,6 +22,7 @@ import dev.parvi.metrics.EntityMetrics.End;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.sharding.threads.NodeThreads;
+import dev.parvi.traces.LogContext;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

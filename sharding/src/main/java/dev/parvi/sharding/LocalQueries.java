@@ -4,6 +4,7 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.tasks.Deadlines;
+import dev.parvi.traces.LogContext;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

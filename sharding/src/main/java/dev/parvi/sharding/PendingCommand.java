@@ -7,6 +7,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.metrics.EntityMetrics;
 import dev.parvi.sharding.explain.CommandTimes;
 import dev.parvi.traces.EntitySpans;
+import dev.parvi.traces.LogContext;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
@@ -97,7 +98,7 @@ final class PendingCommand {
         times.onAnswered(word(outcome), nanos);
         if (!EntitySpans.areWanted(command.trace())) return;
         var revision = outcome instanceof CommandOutcome.Completed completed ? completed.revision() : 0;
-        EntitySpans.export(command.trace(), entity, word(outcome), revision, times.stages());
+        EntitySpans.export(command.trace(), entity, command.method().name(), word(outcome), revision, times.stages());
     }
 
     /** Records the duration of each stage in the metrics. Returns the time since the shard delivered the command. */

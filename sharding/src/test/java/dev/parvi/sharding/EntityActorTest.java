@@ -19,6 +19,7 @@ import dev.parvi.entity.Total;
 import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.traces.LogContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

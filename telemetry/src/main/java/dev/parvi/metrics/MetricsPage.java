@@ -1,7 +1,7 @@
 package dev.parvi.metrics;
 
 import com.typesafe.config.Config;
-import dev.parvi.otlp.Collector;
+import dev.parvi.otlp.ServiceInstance;
 import io.opentelemetry.sdk.resources.Resource;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,14 +34,12 @@ public final class MetricsPage implements AutoCloseable {
      * Starts to collect metrics in the background, because the start of Kamon takes some time.
      *
      * @param root the whole configuration, including the section {@code kamon}
-     * @param node the name of the node for a collector
      */
-    public static CompletableFuture<MetricsPage> open(
-            Config root, MetricsSettings settings, String node, String version) {
+    public static CompletableFuture<MetricsPage> open(Config root, MetricsSettings settings, ServiceInstance node) {
         var page = new CompletableFuture<MetricsPage>();
         Runnable opening = () -> {
             try {
-                page.complete(openNow(root, settings, Collector.introduce(node, version)));
+                page.complete(openNow(root, settings, node.resource()));
             } catch (RuntimeException | Error failure) {
                 page.completeExceptionally(failure);
             }

@@ -3,12 +3,22 @@ package dev.parvi.metrics;
 import kamon.Kamon;
 import kamon.metric.Metric;
 
-/** Records how many records of Kafka wait to become commands. Thread-safe. */
+/** Records how many records of Kafka have become commands, and how many wait. Thread-safe. */
 public final class TopicMetrics {
     private static final Metric.Gauge LAG = Kamon.gauge(
             "parvi.kafka.lag", "Records of an incoming topic that the cluster has not handled. Each node reports all");
 
+    private static final Metric.Counter RECORDS = Kamon.counter(
+            "parvi.kafka.records",
+            "Records of an incoming topic whose offsets this node has committed: handled or dead-letter");
+
     private TopicMetrics() {}
+
+    /** Call it with zeros before the first record: Prometheus does not see the first increase of a new series. */
+    public static void onCommitted(String topic, int handled, int deadLetters) {
+        RECORDS.withTags(Tags.of("topic", topic, "outcome", "handled")).increment(handled);
+        RECORDS.withTags(Tags.of("topic", topic, "outcome", "dead-letter")).increment(deadLetters);
+    }
 
     public static void showLag(String topic, long records) {
         LAG.withTag("topic", topic).update(records);

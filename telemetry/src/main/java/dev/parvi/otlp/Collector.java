@@ -1,10 +1,7 @@
 package dev.parvi.otlp;
 
 import dev.parvi.tasks.BackgroundTask;
-import io.opentelemetry.api.common.AttributeKey;
-import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.sdk.common.CompletableResultCode;
-import io.opentelemetry.sdk.resources.Resource;
 import java.net.URI;
 import java.util.Optional;
 
@@ -29,18 +26,6 @@ public record Collector(String endpoint) {
     /** Returns the URL for one kind of signal, such as {@code traces}. */
     public String url(String signal) {
         return endpoint.replaceAll("/+$", "") + "/v1/" + signal;
-    }
-
-    /** Returns the attributes that identify a node. */
-    public static Resource introduce(String node, String version) {
-        return Resource.getDefault()
-                .merge(Resource.create(Attributes.of(
-                        AttributeKey.stringKey("service.name"),
-                        "parvi",
-                        AttributeKey.stringKey("service.instance.id"),
-                        node,
-                        AttributeKey.stringKey("service.version"),
-                        version)));
     }
 
     /** Reports the result of an export when it is known. The exporter logs its failures. */

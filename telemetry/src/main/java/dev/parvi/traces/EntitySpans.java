@@ -16,7 +16,7 @@ public final class EntitySpans {
     static final AttributeKey<String> ENTITY = AttributeKey.stringKey("parvi.entity");
     static final AttributeKey<String> METHOD = AttributeKey.stringKey("parvi.method");
     static final AttributeKey<String> OUTCOME = AttributeKey.stringKey("parvi.outcome");
-    private static final AttributeKey<Long> REVISION = AttributeKey.longKey("parvi.revision");
+    static final AttributeKey<Long> REVISION = AttributeKey.longKey("parvi.revision");
 
     private static final Logger LOG = LoggerFactory.getLogger(EntitySpans.class);
 
@@ -34,11 +34,12 @@ public final class EntitySpans {
      * @param entity the entity's name in the store
      * @param stages the stages in order; those without a duration are left out
      */
-    public static void export(String traceparent, String entity, String outcome, long revision, List<Stage> stages) {
+    public static void export(
+            String traceparent, String entity, String method, String outcome, long revision, List<Stage> stages) {
         var tracer = Traces.tracer();
         if (tracer == null || stages.isEmpty()) return;
         try {
-            export(tracer, traceparent, entity, outcome, revision, stages);
+            export(tracer, traceparent, entity, method, outcome, revision, stages);
         } catch (RuntimeException failure) {
             // A failed export must not affect the command.
             LOG.warn("cannot export the spans of a command of {}: {}", entity, failure.toString());
@@ -46,7 +47,13 @@ public final class EntitySpans {
     }
 
     private static void export(
-            Tracer tracer, String traceparent, String entity, String outcome, long revision, List<Stage> stages) {
+            Tracer tracer,
+            String traceparent,
+            String entity,
+            String method,
+            String outcome,
+            long revision,
+            List<Stage> stages) {
         var clock = new Clock(System.nanoTime(), System.currentTimeMillis());
         var last = stages.get(stages.size() - 1);
         var whole = tracer.spanBuilder("entity")
@@ -54,6 +61,7 @@ public final class EntitySpans {
                 .setSpanKind(SpanKind.INTERNAL)
                 .setStartTimestamp(clock.epoch(stages.get(0).fromNanos()), TimeUnit.NANOSECONDS)
                 .setAttribute(ENTITY, entity)
+                .setAttribute(METHOD, method)
                 .setAttribute(OUTCOME, outcome)
                 .setAttribute(REVISION, revision)
                 .startSpan();

@@ -18,6 +18,35 @@ public final class Traceparent {
 
     private Traceparent() {}
 
+    /** Returns the traceparent, or empty if it is invalid. The W3C recommendation requires this, so that tracing never fails a request. */
+    public static String valid(String parent) {
+        if (parent.length() < LENGTH) return "";
+        var wellFormed = isHex(parent, 0, 2)
+                && parent.charAt(2) == '-'
+                && isHex(parent, 3, 35)
+                && parent.charAt(35) == '-'
+                && isHex(parent, 36, 52)
+                && parent.charAt(52) == '-'
+                && isHex(parent, 53, LENGTH);
+        if (!wellFormed || parent.startsWith("ff") || isZero(parent, 3, 35) || isZero(parent, 36, 52)) return "";
+        var isLater = !parent.startsWith("00");
+        if (parent.length() == LENGTH) return parent;
+        return isLater && parent.charAt(LENGTH) == '-' ? parent : "";
+    }
+
+    private static boolean isHex(String text, int from, int to) {
+        for (var i = from; i < to; i++) {
+            var c = text.charAt(i);
+            if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) return false;
+        }
+        return true;
+    }
+
+    private static boolean isZero(String text, int from, int to) {
+        for (var i = from; i < to; i++) if (text.charAt(i) != '0') return false;
+        return true;
+    }
+
     /** Returns the trace id, or an empty string if there is none. */
     public static String traceId(String traceparent) {
         return traceparent.length() < SPAN ? "" : traceparent.substring(TRACE, SPAN - 1);

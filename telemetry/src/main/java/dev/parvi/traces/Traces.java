@@ -1,6 +1,6 @@
 package dev.parvi.traces;
 
-import dev.parvi.otlp.Collector;
+import dev.parvi.otlp.ServiceInstance;
 import dev.parvi.tasks.BackgroundTask;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
@@ -30,29 +30,25 @@ public final class Traces implements AutoCloseable {
 
     private Traces() {}
 
-    /**
-     * Starts to export spans if a collector is configured.
-     *
-     * @param node the name of the node, for {@code service.instance.id}
-     */
-    public static Traces open(TracesSettings settings, String node, String version) {
+    /** Starts to export spans if a collector is configured. */
+    public static Traces open(TracesSettings settings, ServiceInstance node) {
         synchronized (LOCK) {
             if (open++ == 0 && settings.collector().isThere()) {
-                var made = provider(settings, node, version);
+                var made = provider(settings, node);
                 provider = made;
-                tracer = made.get(NAME, version);
+                tracer = made.get(NAME);
             }
             return new Traces();
         }
     }
 
-    private static SdkTracerProvider provider(TracesSettings settings, String node, String version) {
+    private static SdkTracerProvider provider(TracesSettings settings, ServiceInstance node) {
         var exporter = OtlpHttpSpanExporter.builder()
                 .setEndpoint(settings.collector().url("traces"))
                 .setTimeout(EXPORT_MAX)
                 .build();
         return SdkTracerProvider.builder()
-                .setResource(Collector.introduce(node, version))
+                .setResource(node.resource())
                 .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(settings.sample())))
                 .addSpanProcessor(BatchSpanProcessor.builder(
                                 new WatchedExporter(exporter, BackgroundTask.occasional("traces-export")))

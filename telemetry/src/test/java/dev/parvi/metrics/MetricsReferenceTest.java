@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.otlp.ServiceInstance;
 import dev.parvi.tasks.BackgroundTask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +39,7 @@ class MetricsReferenceTest {
     /** Uses every class with metrics once, so that all metrics exist. */
     private static String shown() {
         var config = ConfigFactory.parseString("parvi.metrics.interval = 1s").withFallback(ConfigFactory.load());
-        try (var page = MetricsPage.open(config, MetricsSettings.from(config), "n1", "1")
+        try (var page = MetricsPage.open(config, MetricsSettings.from(config), new ServiceInstance("shop", "1", "n1"))
                 .join()) {
             var entities = EntityMetrics.of("account");
             entities.onTaken(1);
@@ -53,6 +55,8 @@ class MetricsReferenceTest {
             backup.showAge(Duration.ZERO);
             backup.showStandbyAge(Duration.ZERO);
             TopicMetrics.showLag("positions", 1);
+            TopicMetrics.onCommitted("positions", 1, 1);
+            CertificateMetrics.show("tls.crt", Instant.EPOCH, Instant.now());
             try (var ignored = BackgroundTask.occasional("kafka")) {
                 new TaskMetrics().update();
             }

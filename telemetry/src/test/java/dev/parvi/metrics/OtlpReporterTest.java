@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.otlp.ServiceInstance;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.common.v1.KeyValue;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
@@ -65,7 +66,7 @@ class OtlpReporterTest {
                         "parvi.metrics.endpoint",
                         url()))
                 .withFallback(ConfigFactory.load());
-        page = MetricsPage.open(config, MetricsSettings.from(config), "n1", "1.2")
+        page = MetricsPage.open(config, MetricsSettings.from(config), new ServiceInstance("shop", "1.2", "n1"))
                 .join();
     }
 

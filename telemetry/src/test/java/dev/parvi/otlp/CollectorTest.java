@@ -32,11 +32,11 @@ class CollectorTest {
 
     @Test
     void a_node_is_identified_by_its_name() {
-        var attributes = Collector.introduce("n1", "1.2").getAttributes();
+        var attributes = new ServiceInstance("shop", "1.2", "n1").resource().getAttributes();
         assertThat(attributes.get(AttributeKey.stringKey("service.instance.id")))
                 .isEqualTo("n1");
         assertThat(attributes.get(AttributeKey.stringKey("service.version"))).isEqualTo("1.2");
-        assertThat(attributes.get(AttributeKey.stringKey("service.name"))).isEqualTo("parvi");
+        assertThat(attributes.get(AttributeKey.stringKey("service.name"))).isEqualTo("shop");
     }
 
     private static Collector collector(String endpoint) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.parvi.otlp.Collector;
+import dev.parvi.otlp.ServiceInstance;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,7 +47,7 @@ class RequestSpanTest {
 
     @Test
     void the_span_of_the_entity_is_a_child_of_the_request() {
-        try (var traces = Traces.open(new TracesSettings(collector(), 0), "node-1", "1")) {
+        try (var traces = Traces.open(new TracesSettings(collector(), 0), new ServiceInstance("shop", "1", "node-1"))) {
             var span = RequestSpan.begin("account", "a", "Deposit", PARENT);
 
             assertThat(span.traceparent())
@@ -60,7 +61,7 @@ class RequestSpanTest {
 
     @Test
     void unsampled_requests_are_not_exported() {
-        try (var traces = Traces.open(new TracesSettings(collector(), 1), "node-1", "1")) {
+        try (var traces = Traces.open(new TracesSettings(collector(), 1), new ServiceInstance("shop", "1", "node-1"))) {
             var span = RequestSpan.begin("account", "a", "Deposit", PARENT.replaceAll("01$", "00"));
 
             assertThat(span.traceparent()).startsWith("00-" + TRACE).endsWith("-00");
@@ -75,7 +76,8 @@ class RequestSpanTest {
     }
 
     private static boolean isExportedWith(double sample) {
-        try (var traces = Traces.open(new TracesSettings(collector(), sample), "node-1", "1")) {
+        try (var traces =
+                Traces.open(new TracesSettings(collector(), sample), new ServiceInstance("shop", "1", "node-1"))) {
             return EntitySpans.areWanted(
                     RequestSpan.begin("account", "a", "Deposit", "").traceparent());
         }

@@ -33,6 +33,7 @@ final class CommandSender implements DeliveryClient {
     private static final Duration REORDERING_MAX = Duration.ofSeconds(10);
 
     private final WorkerHost host;
+    private final Activity activity;
     private final DeliveryContext context;
     private final StepLog steps;
     private final RecordedAnswers answers;
@@ -61,7 +62,8 @@ final class CommandSender implements DeliveryClient {
             PastStates states,
             Map<String, RefusedCommand> earlierRejections) {
         this.host = host;
-        this.context = new DeliveryContext(consumer, event, this, host.idBytesMax());
+        this.activity = host.observer().onDelivery(event);
+        this.context = new DeliveryContext(consumer, event, this, host.idBytesMax(), activity);
         this.steps = new StepLog(host, consumer.name(), event, context::isForced);
         this.answers = new RecordedAnswers(steps);
         this.state = () -> states.after(event);
@@ -72,6 +74,15 @@ final class CommandSender implements DeliveryClient {
     /** Lets queries and lists get new answers in place of the recorded ones. */
     void askAgain() {
         answers.replaceRecorded();
+    }
+
+    Activity activity() {
+        return activity;
+    }
+
+    /** Runs code of the consumer on another thread. The result interrupts it. */
+    Runnable run(Runnable code) {
+        return host.run(() -> activity.run(code));
     }
 
     DeliveryContext context() {
@@ -88,7 +99,7 @@ final class CommandSender implements DeliveryClient {
 
     @Override
     public CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
-        var added = new ListRead(request);
+        var added = new ListRead(request, this::run);
         lists.add(added);
         host.wake();
         return added.page();
@@ -96,7 +107,7 @@ final class CommandSender implements DeliveryClient {
 
     @Override
     public StepResult resultOf(DurableStep<?> step) {
-        var added = new StepRun(host, steps, step, answers.count());
+        var added = new StepRun(host, activity, steps, step, answers.count());
         runs.add(added);
         host.wake();
         if (isClosed) throw DeliveryContext.ended();
@@ -172,7 +183,7 @@ final class CommandSender implements DeliveryClient {
         if (outcome == null) return false;
         if (outcome instanceof Rejection rejection && !call.command().method().isQuery())
             onRejected(call.command(), rejection);
-        host.run(() -> call.answer().complete(outcome));
+        run(() -> call.answer().complete(outcome));
         return true;
     }
 
@@ -198,7 +209,7 @@ final class CommandSender implements DeliveryClient {
 
     /** Ends the commands without an outcome, after the delivery has ended. */
     void close(@Nullable Throwable failure) {
-        for (var report = reports.poll(); report != null; report = reports.poll()) report.run();
+        for (var report = reports.poll(); report != null; report = reports.poll()) activity.run(report);
         isClosed = true;
         if (failure == null) return;
         for (var run = runs.poll(); run != null; run = runs.poll()) run.close(failure);
@@ -207,6 +218,6 @@ final class CommandSender implements DeliveryClient {
         for (var next = arrived.poll(); next != null; next = arrived.poll()) open.add(next.answer());
         for (var list = lists.poll(); list != null; list = lists.poll()) open.add(list.page());
         byReceiver.clear();
-        if (!open.isEmpty()) host.run(() -> open.forEach(each -> each.completeExceptionally(failure)));
+        if (!open.isEmpty()) run(() -> open.forEach(each -> each.completeExceptionally(failure)));
     }
 }

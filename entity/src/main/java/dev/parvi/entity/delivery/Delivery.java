@@ -25,7 +25,7 @@ final class Delivery {
         this.endsAt = now.after(TIMEOUT);
         if (isForced) context.force();
         host.watch(context.end());
-        this.interrupt = host.run(() -> {
+        this.interrupt = sender.run(() -> {
             try {
                 context.deliver();
             } catch (Exception | Error thrown) {
@@ -67,6 +67,10 @@ final class Delivery {
     private void fail(Throwable cause) {
         if (failure == null) failure = cause;
         context.fail(cause);
+    }
+
+    Activity activity() {
+        return sender.activity();
     }
 
     boolean isOver() {

@@ -45,6 +45,7 @@ public final class DeliveryContext implements EventContext {
     private final DeliveryClient client;
     private final int idBytesMax;
     private final Origin origin;
+    private final String traceparent;
     private final ScheduledCommands scheduled;
     private final Map<String, Integer> sentTo = new HashMap<>();
     private final Set<String> stepNames = ConcurrentHashMap.newKeySet();
@@ -59,6 +60,17 @@ public final class DeliveryContext implements EventContext {
 
     /** @param client gets each command once. The consumer's callbacks run on the threads that complete its futures */
     public DeliveryContext(EventConsumer<?> consumer, Logs.Entry stored, DeliveryClient client, int idBytesMax) {
+        this(
+                consumer,
+                stored,
+                client,
+                idBytesMax,
+                Activity.within(stored.event().getTrace()));
+    }
+
+    DeliveryContext(
+            EventConsumer<?> consumer, Logs.Entry stored, DeliveryClient client, int idBytesMax, Activity activity) {
+        this.traceparent = activity.traceparent();
         this.consumer = consumer;
         this.stored = stored;
         this.client = client;
@@ -201,9 +213,15 @@ public final class DeliveryContext implements EventContext {
 
     @Override
     public int attempt() {
-        var number = DurableStep.running();
-        if (number == null) throw new IllegalStateException("only the code of a step has an attempt");
-        return number;
+        var step = DurableStep.running();
+        if (step == null) throw new IllegalStateException("only the code of a step has an attempt");
+        return step.attempt();
+    }
+
+    @Override
+    public String traceparent() {
+        var step = DurableStep.running();
+        return step == null || step.traceparent().isEmpty() ? traceparent : step.traceparent();
     }
 
     private EntityClient outsideOfSteps(EntityClient later) {
@@ -269,11 +287,9 @@ public final class DeliveryContext implements EventContext {
         if (!fault.isEmpty())
             return reject(command, Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "id", "the id " + fault));
         if (command.method().isQuery())
-            return client.ask(
-                    command.withKey("", false).withTrace(stored.event().getTrace()));
+            return client.ask(command.withKey("", false).withTrace(traceparent));
         var number = sentTo.merge(command.entity(), 1, Integer::sum) - 1;
-        return client.ask(
-                keyed(command, keyOf(number, command)).withTrace(stored.event().getTrace()));
+        return client.ask(keyed(command, keyOf(number, command)).withTrace(traceparent));
     }
 
     private CompletableFuture<CommandOutcome> reject(EntityCommand command, Rejection invalid) {

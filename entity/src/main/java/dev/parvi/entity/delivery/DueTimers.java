@@ -257,6 +257,7 @@ final class DueTimers {
         private @Nullable EntityCommand command;
         private @Nullable CronTimes times;
         private @Nullable CompletableFuture<CommandOutcome> attempt;
+        private Activity activity = Activity.within("");
 
         Due(Timer timer) {
             this.timer = timer;
@@ -336,8 +337,9 @@ final class DueTimers {
             times = CommandEnvelopes.timesOf(stored);
             var sent = times == null ? opened : times.latest(opened, clock);
             command = sent;
-            host.observer().onTimer(sent, now.millis() - sent.notBefore().toEpochMilli());
-            attempt = host.watch(host.client().ask(sent));
+            activity = host.observer()
+                    .onTimer(timer, sent, now.millis() - sent.notBefore().toEpochMilli());
+            attempt = host.watch(host.client().ask(sent.withTrace(activity.traceparent())));
         }
 
         /** If another command has used the key, the timer has had its outcome before the event was delivered again. */
@@ -347,9 +349,11 @@ final class DueTimers {
             var outcome = answer.exceptionally(failure -> new OutcomeUnknown(failure.toString()))
                     .join();
             var isUsed = outcome instanceof Rejection rejection && rejection.code() == Rejection.Code.KEY_REUSED;
-            if (!isUsed && RetryPolicy.of(sent, outcome) != RetryPolicy.Verdict.FINAL)
-                return retry(outcome.toString(), now);
-            if (outcome instanceof Rejection rejection) host.observer().onRejected(sent, rejection, false);
+            var isFinal = isUsed || RetryPolicy.of(sent, outcome) == RetryPolicy.Verdict.FINAL;
+            activity.end(!isFinal && outcome instanceof Throwable failure ? failure : null);
+            if (!isFinal) return retry(outcome.toString(), now);
+            if (outcome instanceof Rejection rejection)
+                activity.run(() -> host.observer().onRejected(sent, rejection, false));
             if (times == null || outcome instanceof Rejection gone && gone.code() == Rejection.Code.DELETED)
                 return done.add(timer);
             return later.add(
@@ -357,9 +361,9 @@ final class DueTimers {
         }
 
         private boolean retry(String reason, Tick now) {
-            host.observer()
+            activity.run(() -> host.observer()
                     .warn("sends the scheduled command \"" + timer.name() + "\" of " + timer.entity() + " again later: "
-                            + reason);
+                            + reason));
             return postpone(RETRY_MIN, RETRY_MAX, now);
         }
 

@@ -20,8 +20,7 @@ public final class DurableStep<T> {
     private static final int RESULT_BYTES_MAX = 256 << 10;
     private static final int REASON_LENGTH_MAX = 500;
 
-    /** The number of the attempt that a thread runs. */
-    private static final ThreadLocal<@Nullable Integer> RUNNING = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Running> RUNNING = new ThreadLocal<>();
 
     private final String name;
     private final String storedName;
@@ -44,11 +43,25 @@ public final class DurableStep<T> {
      *
      * @param failure ends the delivery if another attempt must follow; otherwise null
      */
-    public record Attempt(StepResult result, @Nullable Throwable failure) {}
+    public record Attempt(StepResult result, @Nullable Throwable failure) {
+        /** Returns why the code has not returned a value, or null. */
+        @Nullable
+        Throwable cause() {
+            if (failure instanceof NextAttempt) return failure.getCause();
+            return result.hasFailure() ? new StepFailed(result.getFailure()) : failure;
+        }
+    }
 
-    /** Returns the number of the attempt that this thread runs, or null. */
-    static @Nullable Integer running() {
+    /** @param traceparent empty if it is that of the delivery */
+    record Running(int attempt, String traceparent) {}
+
+    /** Returns the attempt that this thread runs, or null. */
+    static @Nullable Running running() {
         return RUNNING.get();
+    }
+
+    String name() {
+        return name;
     }
 
     public String storedName() {
@@ -61,8 +74,12 @@ public final class DurableStep<T> {
 
     /** Runs the code on this thread. Throws what does not count as an attempt: an error, an interruption, or a result that cannot be stored. */
     public Attempt run(int number) throws InterruptedException {
+        return run(number, "");
+    }
+
+    Attempt run(int number, String traceparent) throws InterruptedException {
         T returned;
-        RUNNING.set(number);
+        RUNNING.set(new Running(number, traceparent));
         try (var ignored = ContextLoader.of(code.getClass())) {
             returned = code.call();
         } catch (InterruptedException | Misuse notAnAttempt) {

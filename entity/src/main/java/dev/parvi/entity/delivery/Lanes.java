@@ -211,7 +211,8 @@ final class Lanes {
             var next = delivery.advance(now);
             if (!delivery.isOver()) return next;
             if (delivery.failure() == null) onHandled(lane, delivery);
-            end(lane, delivery.failure(), now);
+            delivery.activity().run(() -> end(lane, delivery.failure(), now));
+            delivery.activity().end(delivery.failure());
         } else if (lane.state() instanceof Lane.Reading reading
                 && reading.events().isDone()) {
             var failure = Failures.of(reading.events());

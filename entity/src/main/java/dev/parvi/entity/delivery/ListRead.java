@@ -4,16 +4,20 @@ import dev.parvi.entity.ListQuery;
 import dev.parvi.protobuf.ListedIds;
 import dev.parvi.protobuf.StepResult;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Gets a page of a list for one delivery: from the log, or from the store. Not thread-safe. */
 final class ListRead {
     private final ListQuery.Request request;
+    private final Executor callbacks;
     private final CompletableFuture<ListQuery.Page> page = new CompletableFuture<>();
     private @Nullable CompletableFuture<ListQuery.Page> reading;
     private String name = "";
 
-    ListRead(ListQuery.Request request) {
+    /** @param callbacks runs code of the consumer */
+    ListRead(ListQuery.Request request, Executor callbacks) {
+        this.callbacks = callbacks;
         this.request = request;
     }
 
@@ -27,7 +31,7 @@ final class ListRead {
         if (reading == null) {
             if (!steps.isReady()) return false;
             var recorded = answers.recorded(name);
-            if (recorded != null) return end(host, recorded.getList());
+            if (recorded != null) return end(recorded.getList());
             reading = host.watch(host.client().list(request));
         }
         if (!reading.isDone()) return false;
@@ -37,11 +41,11 @@ final class ListRead {
                 .setNext(read.next())
                 .build();
         answers.onGiven(StepResult.newBuilder().setName(name).setList(listed));
-        return end(host, listed);
+        return end(listed);
     }
 
-    private boolean end(WorkerHost host, ListedIds listed) {
-        host.run(() -> page.complete(new ListQuery.Page(listed.getIdsList(), listed.getNext())));
+    private boolean end(ListedIds listed) {
+        callbacks.execute(() -> page.complete(new ListQuery.Page(listed.getIdsList(), listed.getNext())));
         return true;
     }
 }

@@ -42,6 +42,8 @@ final class ScheduledCommands {
     private final String consumer;
     private final String entity;
     private final long revision;
+    /** That of the event and not of the delivery, so that each delivery schedules the same command. */
+    private final String trace;
 
     /** The revision in keys and names, which must differ from those of lost events. */
     private final long shownRevision;
@@ -60,6 +62,7 @@ final class ScheduledCommands {
         this.consumer = consumer;
         this.entity = event.log();
         this.revision = event.revision();
+        this.trace = event.event().getTrace();
         this.shownRevision = event.shownRevision();
         this.withKey = withKey;
     }
@@ -148,7 +151,9 @@ final class ScheduledCommands {
 
     synchronized EntityCommand commandOf(String name) {
         var scheduled = Objects.requireNonNull(changes.get(name));
-        return withKey.apply(scheduled.command, keyOf(name, scheduled)).withNotBefore(scheduled.time);
+        var command = withKey.apply(scheduled.command, keyOf(name, scheduled)).withNotBefore(scheduled.time);
+        // The trace of a recurring command would never end.
+        return scheduled.times == null && command.trace().isEmpty() ? command.withTrace(trace) : command;
     }
 
     synchronized @Nullable CronTimes timesOf(String name) {
@@ -223,8 +228,11 @@ final class ScheduledCommands {
      * it just as it is due, the two must not both take effect for that time.
      */
     private String keyOf(String name, Scheduled scheduled) {
-        return consumer + "/" + (scheduled.times == null ? shownRevision : 0) + "@" + name.length() + "/" + entity + "/"
-                + name;
+        return keyOf(consumer, scheduled.times == null ? shownRevision : 0, entity, name);
+    }
+
+    static String keyOf(String consumer, long shownRevision, String entity, String name) {
+        return consumer + "/" + shownRevision + "@" + name.length() + "/" + entity + "/" + name;
     }
 
     /** The last change of a timer counts. */

@@ -57,7 +57,7 @@ public final class StepLog {
         this.isTombstone = CommandPipeline.isTombstone(event.event());
     }
 
-    private static String name(String consumer, String entity) {
+    static String name(String consumer, String entity) {
         return PREFIX + consumer + "/" + entity;
     }
 

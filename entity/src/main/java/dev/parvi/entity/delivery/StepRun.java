@@ -20,6 +20,7 @@ final class StepRun {
     static final String RECEIVER = ".";
 
     private final WorkerHost host;
+    private final Activity delivery;
     private final StepLog steps;
     private final DurableStep<?> step;
     private final int answersBefore;
@@ -30,8 +31,9 @@ final class StepRun {
     private long endsAt = Tick.NEVER;
 
     /** @param answersBefore the number of answers that the consumer had got when it called the step */
-    StepRun(WorkerHost host, StepLog steps, DurableStep<?> step, int answersBefore) {
+    StepRun(WorkerHost host, Activity delivery, StepLog steps, DurableStep<?> step, int answersBefore) {
         this.host = host;
+        this.delivery = delivery;
         this.steps = steps;
         this.step = step;
         this.answersBefore = answersBefore;
@@ -73,7 +75,8 @@ final class StepRun {
             if (own.hasValue() && !step.canRead(own))
                 throw new IllegalStateException("the result of " + step + " cannot be read back: " + step.faultOf(own));
             if (!recorded.contains(own)) {
-                if (own.hasFailure()) host.observer().onGivenUp(context.key(), step.toString(), own.getFailure());
+                if (own.hasFailure())
+                    delivery.run(() -> host.observer().onGivenUp(context.key(), step.toString(), own.getFailure()));
                 steps.add(List.of(), List.of(own));
                 return false;
             }
@@ -104,13 +107,15 @@ final class StepRun {
                         .max()
                         .orElse(0);
         endsAt = now.after(step.timeout());
-        interrupt = host.run(() -> {
+        var activity = delivery.step(step.name());
+        var unused = started.whenComplete((ended, failure) -> activity.end(failure == null ? ended.cause() : failure));
+        interrupt = host.run(() -> activity.run(() -> {
             try {
-                started.complete(step.run(number));
+                started.complete(step.run(number, activity.traceparent()));
             } catch (InterruptedException | RuntimeException | Error failure) {
                 started.completeExceptionally(failure);
             }
-        });
+        }));
     }
 
     boolean hasStarted() {

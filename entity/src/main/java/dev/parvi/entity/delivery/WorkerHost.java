@@ -5,6 +5,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.SnapshotRecord;
 import java.util.List;
@@ -71,6 +72,11 @@ public interface WorkerHost {
 
     /** Receives what belongs in the log and in the metrics. */
     interface Observer {
+        /** Reports the start of an attempt to deliver an event. */
+        default Activity onDelivery(Logs.Entry event) {
+            return Activity.within(event.event().getTrace());
+        }
+
         default void onHandled() {}
 
         /** Reports that the event of {@link #onHandled} was handled before the feed contained it. */
@@ -85,7 +91,10 @@ public interface WorkerHost {
         /** Reports that the last attempt of a step has failed. */
         default void onGivenUp(String event, String step, String reason) {}
 
-        default void onTimer(EntityCommand command, long latenessMillis) {}
+        /** Reports the start of an attempt to send the command of a timer. */
+        default Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {
+            return Activity.within(command.trace());
+        }
 
         /** Reports the number of entities that wait because an event has failed. */
         default void onHeld(int entities) {}

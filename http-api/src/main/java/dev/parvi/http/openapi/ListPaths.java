@@ -38,7 +38,16 @@ final class ListPaths {
                                 OutcomePaths.response("A page of entities.", page)
                                         .put("headers", responses.ofLookup()),
                                 Call.HISTORY));
+        // The console builds its filters from them.
+        if (!type.indexes().isEmpty())
+            operation.put(
+                    "x-parvi-indexes",
+                    type.indexes().stream().map(ListPaths::jsonNames).toList());
         paths.put("/" + type.name(), new JsonObject().put("get", operation));
+    }
+
+    private static String jsonNames(ListIndex index) {
+        return index.fields().stream().map(ListIndex.Field::jsonName).collect(Collectors.joining(", "));
     }
 
     private static String description(EntityType<?, ?> type) {

@@ -2,7 +2,6 @@ package dev.parvi.http.server;
 
 import dev.parvi.http.admission.Client;
 import dev.parvi.http.admission.Counters;
-import dev.parvi.http.tls.TlsFolder;
 import dev.parvi.http.tls.TlsSettings;
 import dev.parvi.tasks.BackgroundTask;
 import java.io.IOException;
@@ -80,10 +79,7 @@ public final class Listener {
                 .scheduleWithFixedDelay(
                         SWEEP,
                         SWEEP,
-                        BackgroundTask.guarded("connection-limits", () -> {
-                            connections.sweep(System.nanoTime());
-                            tls.folder().ifPresent(TlsFolder::check);
-                        }),
+                        BackgroundTask.guarded("connection-limits", () -> connections.sweep(System.nanoTime())),
                         system.dispatcher());
     }
 

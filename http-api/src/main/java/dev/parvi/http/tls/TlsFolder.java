@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -132,13 +134,21 @@ public final class TlsFolder {
 
     /** Returns why the certificate is not valid now. */
     private Optional<String> invalidity(Loaded snapshot) {
-        if (snapshot.files().chain().isEmpty()) return Optional.empty();
-        var from = snapshot.certificate().getNotBefore().toInstant();
-        var until = snapshot.certificate().getNotAfter().toInstant();
-        var now = Instant.now();
-        return now.isBefore(from) || now.isAfter(until)
-                ? Optional.of(folder.resolve(PemFiles.CERTIFICATE) + " is valid only from " + from + " until " + until)
-                : Optional.empty();
+        return Validity.ofChain(
+                        folder.resolve(PemFiles.CERTIFICATE),
+                        snapshot.files().chain().stream().limit(1).toList())
+                .filter(validity -> !validity.includes(Instant.now()))
+                .map(Validity::toString);
+    }
+
+    /** Returns the validity of the certificate and of its authority. Looks for new files first, so that wrong ones are reported before a connection needs them. */
+    public List<Validity> validities() {
+        var files = current().files();
+        return Stream.of(
+                        Validity.ofChain(folder.resolve(PemFiles.CERTIFICATE), files.chain()),
+                        Validity.ofAuthority(folder.resolve(PemFiles.AUTHORITIES), files.authorities(), files.chain()))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Returns whether a cipher suite has forward secrecy and authenticated encryption. Those of TLS 1.3 name no key exchange. */
@@ -216,11 +226,6 @@ public final class TlsFolder {
     /** A ticket cannot be revoked, but a new context cannot read it. */
     private synchronized void forgetSessions() {
         loaded = load(loaded.text());
-    }
-
-    /** Looks for new files without a handshake, so that wrong ones are reported before a connection needs them. */
-    public void check() {
-        current();
     }
 
     /** Reads the files again if they have changed. One caller checks, at most every two seconds; the others go on. */

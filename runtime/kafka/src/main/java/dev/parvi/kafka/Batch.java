@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import dev.parvi.metrics.TopicMetrics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -69,6 +70,12 @@ final class Batch {
     /** Reports that nothing is in progress any more. */
     void end() {
         end.complete(null);
+    }
+
+    /** Reports that the offset after the records is committed. */
+    void onCommitted() {
+        if (!records.isEmpty())
+            TopicMetrics.onCommitted(records.get(0).topic(), records.size() - deadLetters.size(), deadLetters.size());
     }
 
     boolean isFinished() {

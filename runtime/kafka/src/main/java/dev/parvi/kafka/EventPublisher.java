@@ -69,6 +69,7 @@ class EventPublisher<E extends Message> extends EventConsumer<E> {
         add(record, "ce_subject", context.id());
         add(record, "ce_time", context.time().toString());
         add(record, "ce_revision", Long.toString(context.revision()));
+        if (!context.traceparent().isEmpty()) add(record, "traceparent", context.traceparent());
         if (value != null) add(record, "content-type", out.format().mediaType());
         context.await(writer.write(record));
     }

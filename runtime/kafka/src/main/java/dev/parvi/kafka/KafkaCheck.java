@@ -1,10 +1,13 @@
 package dev.parvi.kafka;
 
+import com.google.protobuf.util.Timestamps;
 import dev.parvi.metrics.TopicMetrics;
+import dev.parvi.protobuf.IncomingTopic;
 import dev.parvi.tasks.PeriodicTask;
 import dev.parvi.tasks.TaskFailure;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,9 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -35,11 +42,14 @@ final class KafkaCheck implements AutoCloseable {
     private final ClientProperties properties;
     private final String group;
     private final List<String> read;
+    private final List<String> deadLetters;
     /** The setting that names each topic. */
     private final Map<String, String> topics = new LinkedHashMap<>();
 
     private final Set<String> mentioned = new HashSet<>();
     private final PeriodicTask task;
+    private volatile Map<String, Long> lastLag = Map.of();
+    private volatile Map<String, Long> lastDeadLetterMillis = Map.of();
     private @Nullable Admin admin;
     private boolean isClosed;
 
@@ -47,6 +57,8 @@ final class KafkaCheck implements AutoCloseable {
         this.properties = properties;
         this.group = group;
         this.read = settings.in().stream().map(KafkaSettings.In::topic).toList();
+        this.deadLetters =
+                settings.in().stream().map(KafkaSettings.In::deadLetters).toList();
         for (var in : settings.in()) topics.put(in.topic(), in.at() + ".topic");
         for (var in : settings.in()) topics.putIfAbsent(in.deadLetters(), in.at() + ".dead-letters");
         for (var out : settings.out()) topics.putIfAbsent(out.topic(), out.at() + ".topic");
@@ -78,14 +90,41 @@ final class KafkaCheck implements AutoCloseable {
                 else throw failed;
             }
         }
+        lastDeadLetterMillis = lastTimes(kafka, existing.stream().filter(topic -> deadLetters.contains(topic.name())));
         existing.removeIf(topic -> !read.contains(topic.name()));
         var lag = existing.isEmpty() ? Map.<String, Long>of() : new Lag(kafka, group).of(existing);
+        lastLag = lag;
         lag.forEach(TopicMetrics::showLag);
         read.stream().filter(topic -> !lag.containsKey(topic)).forEach(TopicMetrics::hideLag);
         if (!missing.isEmpty() && broker.isPresent())
             problems.addAll(needed(missing, createsTopics(kafka, broker.get().idString())));
         if (!problems.isEmpty())
             throw new TaskFailure(String.join("; ", problems.stream().sorted().toList()));
+    }
+
+    /** Returns the time of the latest record of each topic that has one, or nothing if the brokers do not provide it. */
+    private static Map<String, Long> lastTimes(Admin kafka, Stream<TopicDescription> topics)
+            throws InterruptedException {
+        var asked = topics.flatMap(topic ->
+                        topic.partitions().stream().map(each -> new TopicPartition(topic.name(), each.partition())))
+                .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.maxTimestamp()));
+        var times = new HashMap<String, Long>();
+        try {
+            kafka.listOffsets(asked).all().get().forEach((partition, last) -> {
+                if (last.timestamp() > 0) times.merge(partition.topic(), last.timestamp(), Math::max);
+            });
+        } catch (ExecutionException unknown) {
+            LOG.debug("The times of the last dead letters are not known", unknown);
+        }
+        return times;
+    }
+
+    /** Adds what the last check has found. Thread-safe. */
+    void addFigures(IncomingTopic.Builder topic) {
+        Optional.ofNullable(lastLag.get(topic.getTopic())).ifPresent(topic::setLag);
+        Optional.ofNullable(lastDeadLetterMillis.get(topic.getDeadLetterTopic()))
+                .map(Timestamps::fromMillis)
+                .ifPresent(topic::setLastDeadLetter);
     }
 
     /** Brokers may create a topic with its first record, but not for a reader. */

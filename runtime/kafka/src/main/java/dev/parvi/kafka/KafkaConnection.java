@@ -8,6 +8,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.ExternalMessages;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.protobuf.StoreRole;
+import dev.parvi.protobuf.Topics;
 import dev.parvi.runtime.code.Connector;
 import dev.parvi.tasks.Daemons;
 import java.util.ArrayList;
@@ -81,6 +82,26 @@ final class KafkaConnection implements Connector.Connection {
     @Override
     public List<EventConsumer<?>> consumers() {
         return consumers;
+    }
+
+    @Override
+    public Topics topics() {
+        var topics = Topics.newBuilder();
+        var running = check;
+        for (var in : settings.in()) {
+            var incoming = topics.addIncomingBuilder()
+                    .setTopic(in.topic())
+                    .setReceiver(in.handler().isEmpty() ? in.entity() + " " + in.method() : in.handler())
+                    .setDeadLetterTopic(in.deadLetters());
+            if (running != null) running.addFigures(incoming);
+        }
+        for (var out : settings.out())
+            topics.addOutgoingBuilder()
+                    .setTopic(out.topic())
+                    .setEntityType(out.entity())
+                    .setConsumer(out.name())
+                    .setExactlyOnce(out.isExactlyOnce());
+        return topics.build();
     }
 
     @Override

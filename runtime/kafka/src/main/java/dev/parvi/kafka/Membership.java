@@ -2,6 +2,7 @@ package dev.parvi.kafka;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.parvi.metrics.TopicMetrics;
 import dev.parvi.protobuf.StoreRole;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
         this.deadLetters = deadLetters;
         this.sender = sender;
         this.offsets = new GroupOffsets(consumer, store);
+        sender.mappings().keySet().forEach(topic -> TopicMetrics.onCommitted(topic, 0, 0));
         consumer.subscribe(sender.mappings().keySet(), this);
     }
 
@@ -124,7 +126,10 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
     private void commitFinished(Map<TopicPartition, Batch> some) {
         var finished = only(some, Batch::isFinished);
         var clean = only(finished, batch -> batch.deadLetters().isEmpty());
-        if (!clean.isEmpty() && commit(clean, Batch::next)) batches.keySet().removeAll(clean.keySet());
+        if (!clean.isEmpty() && commit(clean, Batch::next)) {
+            batches.keySet().removeAll(clean.keySet());
+            clean.values().forEach(Batch::onCommitted);
+        }
         only(finished, batch -> !batch.deadLetters().isEmpty()).forEach((partition, batch) -> {
             batches.remove(partition);
             var writer = requireNonNull(deadLetters.get(partition.topic()));

@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 record RecordClient(
         EntityClient entities,
         String key,
+        String traceparent,
         Batch batch,
         BooleanSupplier isOwner,
         Executor threads,
@@ -35,14 +36,21 @@ record RecordClient(
     /** The time limit of one attempt. */
     static final Duration ATTEMPT_MAX = Duration.ofSeconds(4);
 
-    RecordClient(EntityClient entities, String key, Batch batch, BooleanSupplier isOwner, Executor threads) {
-        this(entities, key, batch, isOwner, threads, new ConcurrentHashMap<>());
+    RecordClient(
+            EntityClient entities,
+            String key,
+            String traceparent,
+            Batch batch,
+            BooleanSupplier isOwner,
+            Executor threads) {
+        this(entities, key, traceparent, batch, isOwner, threads, new ConcurrentHashMap<>());
     }
 
     @Override
     public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
         var answer = new CompletableFuture<CommandOutcome>();
-        attempt(command.method().isQuery() ? command : withKey(command).withOrigin(Origin.ofRecord(key)), 1, answer);
+        var keyed = command.method().isQuery() ? command : withKey(command).withOrigin(Origin.ofRecord(key));
+        attempt(keyed.withTrace(traceparent), 1, answer);
         return answer;
     }
 

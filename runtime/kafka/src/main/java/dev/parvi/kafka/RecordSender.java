@@ -1,10 +1,12 @@
 package dev.parvi.kafka;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.traces.WorkSpan;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +24,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  */
 record RecordSender(Map<String, RecordMapping> mappings, EntityClient entities, Executor handlers, Executor callbacks) {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+    /** Events store the header, and a later version of it may have any length. */
+    private static final int TRACEPARENT_MAX = 128;
 
     /** Starts to send the records. The batch ends when all outcomes are known, or after it was closed. */
     void send(Batch batch, BooleanSupplier isOwner) {
@@ -34,6 +38,7 @@ record RecordSender(Map<String, RecordMapping> mappings, EntityClient entities, 
                         last.getOrDefault(work.order(), DONE)
                                 .thenComposeAsync(done -> send(record, work, batch, isOwner), handlers));
             } catch (RuntimeException unreadable) {
+                spanOf(record).end(unreadable);
                 batch.deadLetters().add(new DeadLetter(record, reason(unreadable)));
             }
         }
@@ -47,15 +52,27 @@ record RecordSender(Map<String, RecordMapping> mappings, EntityClient entities, 
             batch.giveUp();
             return DONE;
         }
-        return start(work, new RecordClient(entities, keyOf(record), batch, isOwner, callbacks))
+        var span = spanOf(record);
+        var client = new RecordClient(entities, keyOf(record), span.traceparent(), batch, isOwner, callbacks);
+        var started = new CompletableFuture<CompletionStage<?>>();
+        span.run(() -> started.complete(start(work, client)));
+        return started.join()
                 .handleAsync(
                         (done, failure) -> {
+                            span.end(failure == null ? null : Failures.cause(failure));
                             batch.onProgress();
                             if (failure != null) batch.deadLetters().add(new DeadLetter(record, reason(failure)));
                             return (Void) null;
                         },
                         callbacks)
                 .toCompletableFuture();
+    }
+
+    private static WorkSpan spanOf(ConsumerRecord<byte[], byte[]> record) {
+        var header = record.headers().lastHeader("traceparent");
+        var value = header == null ? null : header.value();
+        var parent = value == null ? "" : new String(value, 0, Math.min(value.length, TRACEPARENT_MAX), US_ASCII);
+        return WorkSpan.ofRecord(record.topic(), record.partition(), record.offset(), parent);
     }
 
     private static CompletionStage<?> start(RecordMapping.Work work, EntityClient client) {

@@ -42,7 +42,8 @@ final class RejectedBatch {
     }
 
     private CompletableFuture<Void> write() {
-        return writer.write(batch.deadLetters(), Map.of(partition, next), consumer.groupMetadata());
+        return writer.write(batch.deadLetters(), Map.of(partition, next), consumer.groupMetadata())
+                .thenRun(batch::onCommitted);
     }
 
     /** Returns the last attempt. */
@@ -66,7 +67,10 @@ final class RejectedBatch {
     private boolean retry() {
         try {
             var committed = consumer.committed(Set.of(partition), LOOK_UP_MAX).get(partition);
-            if (committed != null && committed.offset() == next.offset()) return true;
+            if (committed != null && committed.offset() == next.offset()) {
+                batch.onCommitted();
+                return true;
+            }
             attempt = write();
         } catch (RetriableException unknown) {
             // It is looked up again after the pause.

@@ -148,6 +148,26 @@ class KafkaIT {
                 .anyMatch(letter -> letter.contains("slash"))
                 .anyMatch(letter ->
                         letter.startsWith("null ") && letter.endsWith("(the value is too long for this topic)"));
+        var management = cluster.node("A").managementUrl();
+        await().atMost(SOON).untilAsserted(() -> {
+            assertThat(TestNode.send("GET", management + "/metrics", "").body().lines())
+                    .anyMatch(line ->
+                            line.matches("parvi_kafka_records_total(?=.*dead-letter)(?=.*\"positions\").* 5(\\.0)?"));
+            assertThat(TestNode.send("GET", management + "/topics", "").body())
+                    .contains(
+                            "\"lag\":\"0\",\"deadLetterTopic\":\"positions.dead-letters\",\"lastDeadLetter\":\"2",
+                            "{\"topic\":\"rides\"");
+        });
+    }
+
+    @Test
+    void a_trace_passes_from_a_record_to_the_records_of_its_events() {
+        var trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+        topics.sendTraced("positions", "traced", "{\"position\": {\"sequence\": 1}}", trace);
+        topics.sendTraced("positions", "traced", "{\"position\": {\"sequence\": 2}}", "<nonsense>");
+        await().atMost(SOON).until(() -> rides("traced").size() == 2);
+        assertThat(Topics.header(rides("traced").get(0), "traceparent")).isEqualTo(trace);
+        assertThat(rides("traced").get(1).headers().lastHeader("traceparent")).isNull();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.parvi.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -87,6 +88,12 @@ final class Topics implements AutoCloseable {
     /** Writes a record. Does not wait until Kafka has it. */
     void send(String topic, @Nullable String key, String value) {
         var unused = producer.send(new ProducerRecord<>(topic, key, value));
+    }
+
+    void sendTraced(String topic, String key, String value, String traceparent) {
+        var record = new ProducerRecord<>(topic, key, value);
+        record.headers().add("traceparent", traceparent.getBytes(StandardCharsets.UTF_8));
+        var unused = producer.send(record);
     }
 
     void send(String topic, int partition, String value) {

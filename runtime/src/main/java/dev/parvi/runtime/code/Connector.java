@@ -6,6 +6,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.protobuf.StoreRole;
+import dev.parvi.protobuf.Topics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,11 @@ public interface Connector {
     interface Connection {
         /** Returns the consumers that write events to the other system. */
         List<EventConsumer<?>> consumers();
+
+        /** Returns what the connection reads and writes, with the last known figures. Can be called at any time. */
+        default Topics topics() {
+            return Topics.getDefaultInstance();
+        }
 
         /** Sets the recorded names of the events of a consumer, if it is one of these. */
         default void publishAs(String consumer, List<String> names) {}

@@ -7,6 +7,7 @@ import dev.parvi.http.HttpSettings;
 import dev.parvi.persistence.schema.ConsumerCheck;
 import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.StoreRole;
+import dev.parvi.protobuf.Topics;
 import dev.parvi.runtime.config.NodeSettings;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,6 +73,12 @@ public final class Connectors {
     void onRecorded(Collection<DeclaredConsumer> consumers) {
         for (var consumer : consumers)
             for (var each : all) each.publishAs(consumer.getName(), consumer.getPublishedNamesList());
+    }
+
+    public Topics topics() {
+        var together = Topics.newBuilder();
+        all.forEach(each -> together.mergeFrom(each.topics()));
+        return together.build();
     }
 
     public void start(EntityClient entities, String cluster, StoreRole store) {

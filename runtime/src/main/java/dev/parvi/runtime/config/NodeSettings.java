@@ -47,7 +47,8 @@ public record NodeSettings(
         Duration drainNotice,
         Duration drainRequests,
         boolean runsConsumers,
-        int consumerWorkers) {
+        int consumerWorkers,
+        ServiceSettings service) {
 
     static final String AT = "parvi.node.";
 
@@ -104,7 +105,8 @@ public record NodeSettings(
                 config.getDuration(AT + "drain.notice"),
                 config.getDuration(AT + "drain.requests"),
                 runsConsumers(config),
-                config.getInt(AT + "consumer-workers")));
+                config.getInt(AT + "consumer-workers"),
+                ServiceSettings.from(config)));
     }
 
     /** Returns the certificates for the traffic between nodes. Throws an exception that names the setting and the wrong file. */

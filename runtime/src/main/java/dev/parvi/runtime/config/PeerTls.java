@@ -3,7 +3,6 @@ package dev.parvi.runtime.config;
 import dev.parvi.http.tls.TlsFolder;
 import dev.parvi.http.tls.TlsSettings.ClientCertificates;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -18,14 +17,11 @@ import scala.Option;
  * the authority may issue certificates for clients too. Pekko creates the instance by its class name.
  */
 public final class PeerTls implements SSLEngineProvider {
-    private static final Duration CHECK_EVERY = Duration.ofSeconds(5);
 
     private final TlsFolder folder;
 
     public PeerTls(ActorSystem system) {
         this.folder = Objects.requireNonNull(NodeSetup.settingsOf(system).peerTls());
-        // Connections between nodes last for weeks.
-        system.scheduler().scheduleWithFixedDelay(CHECK_EVERY, CHECK_EVERY, folder::check, system.dispatcher());
     }
 
     @Override

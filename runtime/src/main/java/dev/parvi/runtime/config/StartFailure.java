@@ -1,6 +1,7 @@
 package dev.parvi.runtime.config;
 
 import dev.parvi.entity.text.Passwords;
+import dev.parvi.persistence.UnusableStore;
 
 /**
  * Indicates that a node cannot start or cannot continue, for a reason that the user can fix. The message is one sentence. The process
@@ -22,6 +23,11 @@ public final class StartFailure extends RuntimeException {
     /** Creates a failure for an error in the settings or in the command line. */
     public static StartFailure usage(String sentence) {
         return new StartFailure(Exit.USAGE, sentence);
+    }
+
+    /** Creates the failure for a store that cannot be opened. */
+    public static StartFailure of(UnusableStore failure) {
+        return of(failure.isWrongSetting() ? Exit.USAGE : Exit.MACHINE, NodeSettings.sentence(failure.getMessage()));
     }
 
     public Exit exit() {

@@ -1,14 +1,11 @@
 package dev.parvi.runtime.consumers;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.delivery.CommandEnvelopes;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.delivery.Positions;
 import dev.parvi.entity.delivery.Purger;
-import dev.parvi.entity.delivery.Schedule.Timer;
 import dev.parvi.entity.delivery.Workers;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.EntityName;
@@ -24,7 +21,6 @@ import dev.parvi.protobuf.HeldView;
 import dev.parvi.protobuf.PendingEvents;
 import dev.parvi.protobuf.ScheduledCommand;
 import dev.parvi.runtime.history.ShownRevisions;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -150,32 +146,13 @@ public final class ConsumerAdmin {
             } catch (DeliveryStore.CursorLost lost) {
                 explanation.addPending(PendingEvents.newBuilder().setConsumer(consumer.name()));
             }
-            for (var timer : store.schedule().of(log.name(), entity).join()) scheduled.add(view(consumer, timer));
+            for (var timer : store.schedule().of(log.name(), entity).join())
+                scheduled.add(Timetable.view(consumer.name(), timer));
         }
         scheduled.stream()
                 .sorted(Comparator.comparing(ScheduledCommand::getTime, Timestamps.comparator()))
                 .limit(SCHEDULED_MAX)
                 .forEach(explanation::addScheduled);
-    }
-
-    private static ScheduledCommand view(EventConsumer<?> consumer, Timer timer) {
-        var view = ScheduledCommand.newBuilder().setConsumer(consumer.name());
-        try {
-            var command = CommandEnvelopes.in(timer);
-            var times = CommandEnvelopes.timesOf(command);
-            var first = Instant.ofEpochMilli(command.getNotBeforeMillis());
-            // The timer has the time of the next attempt, which is later if one has failed.
-            var due = times == null ? first : times.latest(first, Instant.ofEpochMilli(timer.timeMillis()));
-            if (times != null)
-                view.setRecurrence(command.getRecurrence().getCron() + " "
-                        + command.getRecurrence().getZone());
-            return view.setTime(Timestamps.fromMillis(due.toEpochMilli()))
-                    .setEntity(new EntityName(command.getEntityType(), command.getEntityId()).text())
-                    .setMethod(command.getMethod())
-                    .build();
-        } catch (InvalidProtocolBufferException unreadable) {
-            return view.setTime(Timestamps.fromMillis(timer.timeMillis())).build();
-        }
     }
 
     private Optional<PendingEvents> pending(

@@ -1,13 +1,19 @@
 package dev.parvi.runtime.consumers;
 
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.Origin;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.delivery.Activity;
 import dev.parvi.entity.delivery.NextAttempt;
+import dev.parvi.entity.delivery.Schedule;
 import dev.parvi.entity.delivery.Withheld;
 import dev.parvi.entity.delivery.WorkerHost;
+import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.metrics.ConsumerMetrics;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.tasks.BackgroundTask;
+import dev.parvi.traces.WorkSpan;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -98,8 +104,41 @@ final class WorkerLog implements WorkerHost.Observer, AutoCloseable {
     }
 
     @Override
-    public void onTimer(EntityCommand command, long latenessMillis) {
+    public Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {
         metrics.onTimer(latenessMillis);
+        var revision = command.origin().event().map(Origin.Event::revision).orElse(timer.revision());
+        var name = "timer " + command.type().name() + " " + command.method().name();
+        return new Traced(WorkSpan.ofEvent(name, timer.entity(), revision, command.trace()));
+    }
+
+    /** The purge gets each event of its type, and ignores nearly all. */
+    @Override
+    public Activity onDelivery(Logs.Entry event) {
+        var trace = event.event().getTrace();
+        if (consumer.startsWith(".")) return Activity.within(trace);
+        return new Traced(WorkSpan.ofEvent("consumer " + consumer, event.log(), event.shownRevision(), trace));
+    }
+
+    private record Traced(WorkSpan span) implements Activity {
+        @Override
+        public String traceparent() {
+            return span.traceparent();
+        }
+
+        @Override
+        public void run(Runnable code) {
+            span.run(code);
+        }
+
+        @Override
+        public Activity step(String name) {
+            return new Traced(span.part("step " + name));
+        }
+
+        @Override
+        public void end(@Nullable Throwable failure) {
+            span.end(failure instanceof NextAttempt ? failure.getCause() : failure);
+        }
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** The routes of the management port for the history of entities, without private fields. */
 public final class HistoryRoutes {
@@ -46,12 +47,14 @@ public final class HistoryRoutes {
 
     private Answer answer(Request request, Handler handler) {
         return Answer.refusal(request, List.copyOf(entities.keySet()))
-                .orElseGet(() -> call(Objects.requireNonNull(entities.get(request.entityType())), request, handler));
+                .orElseGet(() -> reading(() -> handler.call(
+                        Objects.requireNonNull(entities.get(request.entityType())), request.entityId(), request)));
     }
 
-    private static Answer call(Entity<?, ?> entity, Request request, Handler handler) {
+    /** Turns wrong parameters and failures of the store into problems. */
+    static Answer reading(Supplier<Answer> work) {
         try {
-            return handler.call(entity, request.entityId(), request);
+            return work.get();
         } catch (IllegalArgumentException wrong) {
             return Answer.problem(400, "invalid-parameter", NodeSettings.sentence(wrong.getMessage()));
         } catch (DamagedRecord damaged) {
@@ -72,7 +75,7 @@ public final class HistoryRoutes {
 
     private Answer history(Entity<?, ?> entity, String id, Request request) {
 
-        var max = number(request, "max", EVENTS, EVENTS_MAX);
+        var max = request.number("max", EVENTS, EVENTS_MAX);
         var name = new EntityName(entity.type().name(), id).text();
         var revisions = new ShownRevisions(store);
         var from = from(request, name, revisions);
@@ -92,7 +95,7 @@ public final class HistoryRoutes {
     private static long from(Request request, String entity, ShownRevisions revisions) {
         var text = request.query().getOrDefault("from", "");
         if (text.matches("#[1-9]\\d{0,17}")) return Long.parseLong(text.substring(1));
-        return StateReplayer.join(revisions.placeUpTo(entity, number(request, "from", 1, Long.MAX_VALUE) - 1)) + 1;
+        return StateReplayer.join(revisions.placeUpTo(entity, request.number("from", 1, Long.MAX_VALUE) - 1)) + 1;
     }
 
     private static void write(JsonGenerator json, Entity<?, ?> entity, StoredEvent stored) throws IOException {
@@ -109,15 +112,6 @@ public final class HistoryRoutes {
         else if (message instanceof Tombstone) json.writeStringField("event", "deleted");
         else StateView.of(message).writeTo(json, "event");
         json.writeEndObject();
-    }
-
-    private static long number(Request request, String name, long unset, long max) {
-        var text = request.query().get(name);
-        if (text == null) return unset;
-        var isNumber = text.matches("\\d{1,18}");
-        if (!isNumber || Long.parseLong(text) < 1 || Long.parseLong(text) > max)
-            throw new IllegalArgumentException(name + " must be from 1 to " + max + ", but is \"" + text + "\"");
-        return Long.parseLong(text);
     }
 
     private interface Handler {

@@ -123,6 +123,8 @@ public final class ManagementRoutes {
 
     static void writeProcess(JsonGenerator json, NodeSettings settings) throws IOException {
         json.writeStringField("node", settings.name());
+        json.writeStringField("service", settings.service().name());
+        json.writeStringField("serviceVersion", settings.service().version());
         json.writeStringField("version", Build.version());
         json.writeStringField("commit", Build.commit());
         json.writeNumberField("pid", ProcessHandle.current().pid());

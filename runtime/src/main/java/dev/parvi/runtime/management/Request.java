@@ -58,6 +58,16 @@ public final class Request {
         return query;
     }
 
+    /** Returns a positive parameter. Throws an {@link IllegalArgumentException} that names a wrong one. */
+    long number(String name, long unset, long max) {
+        var text = query.get(name);
+        if (text == null) return unset;
+        var isNumber = text.matches("\\d{1,18}");
+        if (!isNumber || Long.parseLong(text) < 1 || Long.parseLong(text) > max)
+            throw new IllegalArgumentException(name + " must be from 1 to " + max + ", but is \"" + text + "\"");
+        return Long.parseLong(text);
+    }
+
     /** Returns the first value of a header. Names are not case-sensitive. */
     public Optional<String> header(String name) {
         return Optional.ofNullable(headers.get(name)).map(values -> values.get(0));

@@ -42,6 +42,7 @@ export function overviewOf({ status, top, shards }, seats, before) {
     time: Date.now(),
     asked: status.node,
     name: status.cluster,
+    service: `${status.service} ${status.serviceVersion}`,
     store: status.store.url,
     findings: status.findings,
     failingTasks: top.nodes.flatMap(({ node, failingTasks = [] }) => failingTasks.map((task) => ({ ...task, node }))),

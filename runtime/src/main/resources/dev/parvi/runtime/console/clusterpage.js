@@ -4,7 +4,7 @@ import { Line } from "./charts.js";
 import { ownersOf, seated } from "./cluster.js";
 import { html } from "./html.js";
 import { usePolled } from "./node.js";
-import { Badge, Busiest, EntityLink, Table } from "./parts.js";
+import { Badge, Busiest, EntityLink, FailingTasks, Table } from "./parts.js";
 import { count, counted, rate } from "./text.js";
 
 const HOTTEST = 10;
@@ -93,12 +93,6 @@ function FailingConsumers() {
       html`<p key=${name} class="unwell">The consumer <a href="#/consumers">${name}</a> ${stopped ? "is stopped" : `holds ${counted(held.length, "entity", "entities")}`}.</p>`,
   );
 }
-
-const FailingTasks = ({ tasks }) =>
-  tasks.map(
-    ({ node, task, seconds, reason }, n) =>
-      html`<p key=${n} class="unwell">The task <span class="id">${task}</span> of ${node.name} has been failing for ${count(seconds)} s: ${reason}</p>`,
-  );
 
 /** The state as text, not only as a colour. */
 function State({ node }) {

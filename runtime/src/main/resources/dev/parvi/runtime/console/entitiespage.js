@@ -1,6 +1,7 @@
 /** The entities of a type, and the statistics of the type. */
 import { useEffect, useState } from "preact/hooks";
 import { Line } from "./charts.js";
+import { Filters } from "./filters.js";
 import { html } from "./html.js";
 import { Facts, Problem, Table, EntityLink } from "./parts.js";
 import { afterPause, ask, clientPath } from "./node.js";
@@ -22,7 +23,7 @@ export function EntitiesPage({ path, cluster }) {
     </nav>
     <${TypeFigures} type=${type} cluster=${cluster} />
     <h2>In the store</h2>
-    <${EntityList} type=${type} />
+    <${EntityList} key=${type} type=${type} />
   `;
 }
 
@@ -72,14 +73,13 @@ function TypeFigures({ type, cluster }) {
 }
 
 function EntityList({ type }) {
-  const [prefix, setPrefix] = useState("");
-  const [conditions, setConditions] = useState("");
+  const [conditions, setConditions] = useState("prefix=");
   const [known, setKnown] = useState(NOTHING);
   const [cursor, setCursor] = useState("");
   const [attempt, setAttempt] = useState(1);
-  // Loads a page when the cursor changes, and cancels requests for another prefix.
+  // Loads a page when the cursor changes, and cancels requests for other conditions.
   useEffect(() => {
-    const path = clientPath(`/${type}?limit=${PAGE}&prefix=${encodeURIComponent(prefix)}&cursor=${encodeURIComponent(cursor)}&${conditions}`);
+    const path = clientPath(`/${type}?limit=${PAGE}&cursor=${encodeURIComponent(cursor)}&${conditions}`);
     return afterPause(TYPING_PAUSE, (signal) =>
       ask(path, signal).then(
         ({ entities, next }) =>
@@ -87,9 +87,9 @@ function EntityList({ type }) {
         (failure) => signal.aborted || setKnown((before) => ({ ...before, failure, isDone: true })),
       ),
     );
-  }, [type, prefix, conditions, cursor, attempt]);
-  const begin = (set, text) => {
-    set(text);
+  }, [type, conditions, cursor, attempt]);
+  const begin = (query) => {
+    setConditions(query);
     setCursor("");
   };
   const more = () => {
@@ -97,13 +97,7 @@ function EntityList({ type }) {
     setAttempt(attempt + 1);
   };
   return html`
-    <p>
-      <label>Ids that start with <input value=${prefix} onInput=${(event) => begin(setPrefix, event.target.value)} /></label>${" "}
-      <label>
-        or conditions on fields${" "}
-        <input value=${conditions} placeholder="seller=alice&orderBy=-endsAt" onInput=${(event) => begin(setConditions, event.target.value)} />
-      </label>
-    </p>
+    <${Filters} type=${type} onChange=${begin} />
     <${Problem} failure=${known.failure} />
     <${Table}
       caption="Entities of type ${type}"

@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { html } from "./html.js";
 import { EntityLink, Problem, Table } from "./parts.js";
-import { ask, clientPath } from "./node.js";
+import { ask, clientPath, timelineLink } from "./node.js";
 import { moment, unreadable } from "./text.js";
 
 const POLL_INTERVAL = 1_000;
@@ -36,7 +36,7 @@ export function EventsPage({ cluster }) {
         cells: [
           moment(event.time),
           html`<${EntityLink} name=${event.name} />`,
-          event.revision,
+          html`<a href=${timelineLink(event.name, event.revision)} title="Causes and effects">${event.revision}</a>`,
           event.method ?? "",
           html`<code>${event.deleted ? "deleted" : event.hidden ? "hidden" : JSON.stringify(event.event)}</code>${unreadable(event)}`,
         ],

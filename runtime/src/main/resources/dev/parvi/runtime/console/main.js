@@ -8,11 +8,14 @@ import { EntitiesPage } from "./entitiespage.js";
 import { EntityPage } from "./entitypage.js";
 import { EventsPage } from "./eventspage.js";
 import { html } from "./html.js";
+import { KafkaPage } from "./kafkapage.js";
 import { MovesPage } from "./movespage.js";
 import { usePolled } from "./node.js";
+import { ScheduledPage } from "./scheduledpage.js";
 import { Search, focusSearch } from "./search.js";
 import { SignIn } from "./signin.js";
 import { clock } from "./text.js";
+import { TimelinePage } from "./timelinepage.js";
 import { useCluster } from "./watch.js";
 
 /** The pages by the first part of the URL's fragment. */
@@ -22,7 +25,10 @@ const PAGES = {
   entities: { title: "Entities", page: EntitiesPage },
   events: { title: "Events", page: EventsPage },
   consumers: { title: "Consumers", page: ConsumersPage },
+  scheduled: { title: "Scheduled", page: ScheduledPage },
+  kafka: { title: "Kafka", page: KafkaPage },
   entity: { title: "", page: EntityPage },
+  timeline: { title: "", page: TimelinePage },
 };
 
 const THEMES = ["system", "light", "dark"];
@@ -69,7 +75,7 @@ function useKeys() {
   useEffect(() => {
     localStorage.setItem("keys", areOn ? "on" : "off");
     if (!areOn) return undefined;
-    const pages = { c: "#/", m: "#/moves", n: "#/entities", v: "#/events", o: "#/consumers" };
+    const pages = { c: "#/", m: "#/moves", n: "#/entities", v: "#/events", o: "#/consumers", s: "#/scheduled", k: "#/kafka" };
     const onKey = (event) => {
       if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest("input:not([type=range], [type=checkbox]), textarea, select")) return;
       if (event.key === "/") {
@@ -107,7 +113,7 @@ function Console() {
   const { title, page: Page } = PAGES[Object.hasOwn(PAGES, first) ? first : ""];
   const [areKeysOn, switchKeys] = useKeys();
   useEffect(() => {
-    document.title = `${title || rest.join("/")} – Parvi`;
+    document.title = `${title || rest.slice(first === "timeline" ? 1 : 0).join("/")} – Parvi`;
   });
   const page = () => {
     if (needsToken(cluster)) return html`<${SignIn} failure=${cluster.failure} />`;
@@ -131,9 +137,9 @@ function Console() {
       ${page()}
     </main>
     <footer>
-      ${cluster.overview && html`Node: ${cluster.overview.asked}, Parvi ${settings?.version}. ${settings?.commands ? "Commands are enabled." : "Read-only."} `}
+      ${cluster.overview && html`Node: ${cluster.overview.asked}, ${cluster.overview.service} on Parvi ${settings?.version}. ${settings?.commands ? "Commands are enabled." : "Read-only."} `}
       <label><input type="checkbox" checked=${areKeysOn} onChange=${switchKeys} /> Keys: </label>
-      <kbd>/</kbd> search, <kbd>c</kbd> cluster, <kbd>m</kbd> moves, <kbd>n</kbd> entities, <kbd>v</kbd> events, <kbd>o</kbd> consumers
+      <kbd>/</kbd> search, <kbd>c</kbd> cluster, <kbd>m</kbd> moves, <kbd>n</kbd> entities, <kbd>v</kbd> events, <kbd>o</kbd> consumers, <kbd>s</kbd> scheduled, <kbd>k</kbd> Kafka
     </footer>
   `;
 }

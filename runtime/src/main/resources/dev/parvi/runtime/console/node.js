@@ -73,6 +73,9 @@ export const entityPath = (name) => name.split("/").map(encodeURIComponent).join
 /** Returns the link to the page of an entity. */
 export const entityLink = (name) => "#/entity/" + entityPath(name);
 
+/** Returns the link to the causes and effects of an event. */
+export const timelineLink = (name, revision) => `#/timeline/${revision}/${entityPath(name)}`;
+
 /** For use in effects: starts the work after a pause, and cancels it when the effect ends. */
 export function afterPause(millis, work) {
   const controller = new AbortController();

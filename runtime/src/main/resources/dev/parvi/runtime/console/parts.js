@@ -1,7 +1,7 @@
 /** Components that several pages share. */
 import { html } from "./html.js";
 import { entityLink } from "./node.js";
-import { millis, millisOf, rate } from "./text.js";
+import { ago, count, millis, millisOf, rate } from "./text.js";
 
 /** The number and colour that identify a node on every page. */
 export const Badge = ({ node }) => html`<span class="badge fill-${node.seat % 8}" aria-hidden="true">${node.seat + 1}</span>`;
@@ -9,6 +9,18 @@ export const Badge = ({ node }) => html`<span class="badge fill-${node.seat % 8}
 export const EntityLink = ({ name }) => html`<a class="id" href=${entityLink(name)}>${name}</a>`;
 
 export const Problem = ({ failure }) => failure && html`<p class="problem" role="alert">${failure.message}</p>`;
+
+export const FailingTasks = ({ tasks }) =>
+  tasks.map(
+    ({ node, task, seconds, reason }, n) =>
+      html`<p key=${n} class="unwell">The task <span class="id">${task}</span> of ${node.name} has been failing for ${count(seconds)} s: ${reason}</p>`,
+  );
+
+/** Describes the oldest event that waits for a consumer. */
+export function waitingOf({ stopped, waitingSince, held }) {
+  if (stopped) return "stopped";
+  return [waitingSince && ago(waitingSince), held.length > 0 && "failed ones wait"].filter(Boolean).join("; ") || "none";
+}
 
 /**
  * A table whose rows are arrays of cells. heads: texts, [text, "number"] for numbers, or [text, "rare"] for columns that are hidden if all

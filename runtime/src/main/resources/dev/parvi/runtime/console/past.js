@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { html } from "./html.js";
 import { Problem, Table } from "./parts.js";
-import { afterPause, ask, entityPath } from "./node.js";
+import { afterPause, ask, entityPath, timelineLink } from "./node.js";
 import { count, moment, unreadable } from "./text.js";
 
 const SLIDING_PAUSE = 100;
@@ -88,7 +88,7 @@ export function EventList({ name, head, chosen, onChoose }) {
     <${Problem} failure=${known.failure} />
     <${Table}
       caption="Events"
-      heads=${["revision", "time", "command", ["for", "rare"], "event"]}
+      heads=${["revision", "time", "command", ["for", "rare"], "event", "process"]}
       empty="The entity has no events yet."
       rows=${known.events.map((event) => ({
         key: event.revision,
@@ -99,6 +99,7 @@ export function EventList({ name, head, chosen, onChoose }) {
           event.method,
           event.principal,
           html`<code>${JSON.stringify(event.event)}</code>${unreadable(event)}`,
+          html`<a href=${timelineLink(name, event.revision)} aria-label="Timeline of revision ${event.revision}">timeline</a>`,
         ],
       }))}
     />

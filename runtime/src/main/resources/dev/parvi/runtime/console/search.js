@@ -22,6 +22,7 @@ export function Search({ types }) {
     const name = text.trim();
     if (!name) return;
     location.hash = name.includes("/") ? entityLink(name) : "#/entities/" + encodeURIComponent(name);
+    setText("");
     document.activeElement?.blur();
   };
   return html`

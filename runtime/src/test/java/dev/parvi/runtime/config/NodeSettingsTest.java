@@ -68,7 +68,8 @@ class NodeSettingsTest {
                         Duration.ZERO,
                         Duration.ofSeconds(10),
                         true,
-                        4));
+                        4,
+                        new ServiceSettings("parvi", Build.version())));
     }
 
     @Test
@@ -98,7 +99,8 @@ class NodeSettingsTest {
                         Duration.ofSeconds(7),
                         Duration.ofSeconds(8),
                         false,
-                        16));
+                        16,
+                        new ServiceSettings("parvi", Build.version())));
     }
 
     @ParameterizedTest

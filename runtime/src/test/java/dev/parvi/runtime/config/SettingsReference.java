@@ -36,6 +36,7 @@ final class SettingsReference {
             "parvi.metrics",
             "parvi.traces",
             "parvi.kafka",
+            "parvi.service",
             "parvi.console",
             "parvi.pekko-journal");
 

@@ -6,9 +6,11 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.delivery.Activity;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.EntityIds;
 import dev.parvi.entity.delivery.Purger;
+import dev.parvi.entity.delivery.Schedule;
 import dev.parvi.entity.delivery.Tick;
 import dev.parvi.entity.delivery.Worker;
 import dev.parvi.entity.delivery.WorkerHost;
@@ -190,9 +192,10 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     }
 
     @Override
-    public void onTimer(EntityCommand command, long latenessMillis) {
+    public Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {
         loop.trace(() -> this + " sends the timer " + Lines.of(command));
         cluster.checks().timers().onSent(command, node);
+        return Activity.within(command.trace());
     }
 
     @Override

@@ -51,6 +51,6 @@ record CassandraUrl(List<InetSocketAddress> contactPoints, String keyspace) {
     }
 
     private static UnusableStore wrong(String name, String what, String instead) {
-        return new UnusableStore(name + " " + what + ": " + instead);
+        return UnusableStore.ofSetting(name + " " + what + ": " + instead);
     }
 }

@@ -216,6 +216,11 @@ final class Timers implements TimerStore {
         return from.thenCompose(place -> due(owner, place, Long.MAX_VALUE, max, Purpose.CHECKING));
     }
 
+    @Override
+    public CompletableFuture<List<Timer>> earliest(String owner, int max) {
+        return peek(owner, null, max);
+    }
+
     private static Place behind(Timer timer) {
         return new Place(timer.timeMillis(), timer.entity(), timer.name() + '\0');
     }

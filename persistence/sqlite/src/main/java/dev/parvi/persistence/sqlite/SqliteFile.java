@@ -47,9 +47,10 @@ public final class SqliteFile {
             if (url.length() > SCHEME.length())
                 return Path.of(url.substring(SCHEME.length())).toAbsolutePath().normalize();
         } catch (InvalidPathException malformed) {
-            throw new UnusableStore("parvi.persistence.store names no file: " + malformed.getMessage(), malformed);
+            throw UnusableStore.ofSetting("parvi.persistence.store names no file: " + malformed.getMessage());
         }
-        throw new UnusableStore("parvi.persistence.store is \"" + url + "\" and names no file: use sqlite:<file>");
+        throw UnusableStore.ofSetting(
+                "parvi.persistence.store is \"" + url + "\" and names no file: use sqlite:<file>");
     }
 
     Path path() {

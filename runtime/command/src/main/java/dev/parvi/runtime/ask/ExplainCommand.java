@@ -5,6 +5,7 @@ import dev.parvi.runtime.config.StartFailure;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,11 +26,20 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  parvi explain account/alice",
+            "  parvi explain transfer/t1 --timeline",
             "  parvi explain account/alice --node http://10.0.0.7:9080 --json"
         })
 public final class ExplainCommand implements Callable<Integer> {
     @Parameters(paramLabel = "ENTITY", description = "The entity, such as account/alice.")
     private String entity = "";
+
+    @Option(
+            names = "--timeline",
+            description = "Show the process of its last event instead: causes and effects in all entities.")
+    private boolean timeline;
+
+    @Option(names = "--revision", paramLabel = "N", description = "Show the timeline of this event.")
+    private @Nullable Long revision;
 
     @Mixin
     private ManagementClient node = new ManagementClient();
@@ -42,10 +52,16 @@ public final class ExplainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        var path = "/explain" + ManagementClient.entityPath(entity);
+        if (revision != null && revision < 1)
+            throw StartFailure.usage("--revision must be at least 1, but is " + revision + ".");
+        var isTimeline = timeline || revision != null;
+        var path = (isTimeline ? "/timeline" : "/explain")
+                + ManagementClient.entityPath(entity)
+                + (revision == null ? "" : "?revision=" + revision);
         var answer = node.ask(node.url(), path);
         var out = spec.commandLine().getOut();
         if (json) out.println(answer);
+        else if (isTimeline) TimelineText.print(answer, out);
         else print(answer, out);
         out.flush();
         return StartFailure.Exit.OK.code();

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
-/** A client with its own new account. It deposits 1 at a time, so the balance must equal the number of acknowledged deposits. */
+/** A client with its own new entity. It adds 1 at a time, so the sum must equal the number of acknowledged commands. */
 final class LoadClient implements Runnable {
     private static final Duration REQUEST_MAX = Duration.ofSeconds(20);
     /** Longer than nodes need to start again after all were killed. */
@@ -22,55 +22,91 @@ final class LoadClient implements Runnable {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
-    private static final Pattern BALANCE = Pattern.compile("\"balance\":\\s*\"(\\d+)\"");
+    private static final int NOT_FOUND = 404;
+
+    /** An entity type with a command that adds to a sum. */
+    enum Counter {
+        /** Of the samples. */
+        ACCOUNT("account", "deposit", "amount", "balance"),
+        /** Of a project that {@code parvi new} has created. */
+        ITEM("item", "receive", "quantity", "quantity");
+
+        private final String type;
+        private final String command;
+        private final String body;
+        private final Pattern sum;
+
+        Counter(String type, String command, String field, String sum) {
+            this.type = type;
+            this.command = command;
+            this.body = "{\"" + field + "\": 1}";
+            this.sum = Pattern.compile("\"" + sum + "\":\\s*\"?(\\d+)");
+        }
+    }
 
     private final SignedInClient client;
+    private final Counter counter;
     private final String account;
-    private final long endNanos;
+    private final Duration interval;
+    private volatile long endNanos;
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private long undecided;
     private Duration slowest = Duration.ZERO;
     private long balance;
     private String lastFailure = "";
-    private boolean wasUnauthorized;
+    private int lastStatus;
 
     /**
+     * @param interval the least time between the starts of two deposits
      * @param endNanos the value of {@link System#nanoTime()} after which no deposit starts
      */
-    LoadClient(SignedInClient client, String url, long endNanos) {
+    LoadClient(SignedInClient client, String url, Counter counter, Duration interval, long endNanos) {
+        this.interval = interval;
+        this.counter = counter;
         this.client = client;
-        this.account = url.replaceAll("/$", "") + "/account/load-" + UUID.randomUUID();
+        this.account = url.replaceAll("/$", "") + "/" + counter.type + "/load-" + UUID.randomUUID();
         this.endNanos = endNanos;
     }
 
-    /** Checks first that the node has accounts, so that a wrong URL is reported at once instead of being treated as an outage. */
-    static void requireAccounts(SignedInClient client, String url, Duration timeout) {
-        var first = new LoadClient(client, url, 0);
-        if (first.answer(HttpRequest.newBuilder(URI.create(first.account)), timeout)
-                .isPresent()) return;
-        if (first.wasUnauthorized) throw StartFailure.usage(SignInOptions.TOKEN_MISSING);
+    /** Returns the type that the nodes serve. A wrong URL is reported at once, instead of being treated as an outage. */
+    static Counter findCounter(SignedInClient client, String url, Duration timeout) {
+        var failure = "";
+        for (var counter : Counter.values()) {
+            var first = new LoadClient(client, url, counter, Duration.ZERO, 0);
+            if (first.answer(HttpRequest.newBuilder(URI.create(first.account)), timeout, true)
+                    .isPresent()) return counter;
+            if (first.lastStatus == UNAUTHORIZED) throw StartFailure.usage(SignInOptions.TOKEN_MISSING);
+            failure = first.lastFailure;
+            if (first.lastStatus != NOT_FOUND) break;
+        }
         throw StartFailure.of(
                 StartFailure.Exit.MACHINE,
-                "No accounts can be reached at " + url + " (" + first.lastFailure
-                        + "); the node must serve Parvi's samples.");
+                "No accounts can be reached at " + url + " (" + failure
+                        + "); the node must serve Parvi's samples, or the item of a new project.");
     }
 
     @Override
     public void run() {
         while (undecided == 0 && System.nanoTime() - endNanos < 0) {
             var begin = System.nanoTime();
-            var deposit = HttpRequest.newBuilder(URI.create(account + "/deposit"))
+            var deposit = HttpRequest.newBuilder(URI.create(account + "/" + counter.command))
                     .header("Idempotency-Key", UUID.randomUUID().toString())
-                    .POST(BodyPublishers.ofString("{\"amount\": 1}"));
-            if (answer(deposit, TIMEOUT).isPresent()) acknowledged.incrementAndGet();
+                    .POST(BodyPublishers.ofString(counter.body));
+            if (answer(deposit, TIMEOUT, false).isPresent()) acknowledged.incrementAndGet();
             else undecided++;
             var taken = Duration.ofNanos(System.nanoTime() - begin);
             if (taken.compareTo(slowest) > 0) slowest = taken;
+            pause(interval.minus(taken));
         }
-        var finalAnswer = answer(HttpRequest.newBuilder(URI.create(account)), TIMEOUT);
+        var finalAnswer = answer(HttpRequest.newBuilder(URI.create(account)), TIMEOUT, false);
         if (finalAnswer.isEmpty()) undecided++;
-        balance = finalAnswer.map(LoadClient::balanceIn).orElse(acknowledged.get());
+        balance = finalAnswer.map(this::balanceIn).orElse(acknowledged.get());
+    }
+
+    /** Starts no further deposit. Thread-safe. */
+    void stop() {
+        endNanos = System.nanoTime();
     }
 
     /** Returns the result. Call it after {@link #run} has ended. */
@@ -91,37 +127,38 @@ final class LoadClient implements Runnable {
     }
 
     /** Repeats the request until the status is 200 and returns the body. Returns an empty result after the timeout. */
-    private Optional<String> answer(HttpRequest.Builder request, Duration timeout) {
+    private Optional<String> answer(HttpRequest.Builder request, Duration timeout, boolean mayBeMissing) {
         var begin = System.nanoTime();
         while (System.nanoTime() - begin < timeout.toNanos()) {
             try {
                 var answer = client.send(request.timeout(REQUEST_MAX), BodyHandlers.ofString());
                 if (answer.statusCode() == OK) return Optional.of(answer.body());
                 lastFailure = "status " + answer.statusCode();
-                wasUnauthorized = answer.statusCode() == UNAUTHORIZED;
+                lastStatus = answer.statusCode();
+                if (mayBeMissing && lastStatus == NOT_FOUND) break;
             } catch (IOException unavailable) {
-                lastFailure = unavailable.toString();
-                wasUnauthorized = false;
+                lastFailure = TlsErrors.explain(account, unavailable).orElse(unavailable.toString());
+                lastStatus = 0;
             } catch (InterruptedException ended) {
                 Thread.currentThread().interrupt();
                 return Optional.empty();
             }
             failed.incrementAndGet();
-            pause();
+            pause(PAUSE);
         }
         return Optional.empty();
     }
 
-    private static void pause() {
+    private static void pause(Duration time) {
         try {
-            TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
+            TimeUnit.NANOSECONDS.sleep(time.toNanos());
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static long balanceIn(String body) {
-        var found = BALANCE.matcher(body);
+    private long balanceIn(String body) {
+        var found = counter.sum.matcher(body);
         return found.find() ? Long.parseLong(found.group(1)) : 0;
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,8 +25,9 @@ import picocli.CommandLine.Parameters;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
+            "In a project from parvi new, it lets items receive pieces instead.",
             "A failed request is repeated with the same key until it succeeds. Exit code 6: a deposit was",
-            "lost, applied twice, or never answered.",
+            "lost, applied twice, or never answered. Ctrl-C ends the load early, with its result.",
             "",
             "Example:",
             "  parvi dev load http://127.0.0.1:8080 --seconds 60"
@@ -44,6 +46,9 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(names = "--clients", paramLabel = "N", defaultValue = "8", description = "Number of clients. Default: 8")
     private int clients = 8;
 
+    @Option(names = "--rate", paramLabel = "N", description = "At most this many deposits a second. Default: no limit")
+    private int rate = Integer.MAX_VALUE;
+
     @Mixin
     private SignInOptions signIn = new SignInOptions();
 
@@ -58,16 +63,35 @@ public final class LoadCommand implements Callable<Integer> {
         if (seconds < 1) throw StartFailure.usage("--seconds must be at least 1, but is " + seconds + ".");
         if (clients < 1 || clients > CLIENTS_MAX)
             throw StartFailure.usage("--clients must be 1 to " + CLIENTS_MAX + ", but is " + clients + ".");
+        if (rate < 1) throw StartFailure.usage("--rate must be at least 1, but is " + rate + ".");
         if (!url.matches("https?://[^/ ]+/?"))
             throw StartFailure.usage("The URL must be like http://127.0.0.1:8080, but is " + url + ".");
         var settings = LayeredSettings.of(System.getenv(), List.of(), Map.of()).effective();
         var http = signIn.client(settings, "parvi.http.tls");
-        LoadClient.requireAccounts(http, url, FIRST_ANSWER_MAX);
+        var counter = LoadClient.findCounter(http, url, FIRST_ANSWER_MAX);
 
         var end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
         var loadClients = IntStream.range(0, clients)
-                .mapToObj(n -> new LoadClient(http, url, end))
+                .mapToObj(n -> new LoadClient(
+                        http, url, counter, Duration.ofSeconds(clients).dividedBy(rate), end))
                 .toList();
+        var printed = new CompletableFuture<Void>();
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> {
+                            loadClients.forEach(LoadClient::stop);
+                            printed.join();
+                        },
+                        "parvi-load-end"));
+        try {
+            return run(loadClients, end);
+        } finally {
+            spec.commandLine().getOut().flush();
+            printed.complete(null);
+        }
+    }
+
+    private int run(List<LoadClient> loadClients, long end) throws InterruptedException {
         var threads = new ArrayList<Thread>();
         for (var client : loadClients) threads.add(new Thread(client, "parvi-client"));
         threads.forEach(Thread::start);
@@ -79,8 +103,11 @@ public final class LoadCommand implements Callable<Integer> {
             }
         }
 
+        var left = Math.max(0, Duration.ofNanos(end - System.nanoTime()).toSeconds());
         var result = loadClients.stream().map(LoadClient::result).reduce(LoadResult.NONE, LoadResult::plus);
-        spec.commandLine().getOut().println(json ? result.json() : result.text(clients, seconds));
+        spec.commandLine()
+                .getOut()
+                .println(json ? result.json() : result.text(clients, (int) Math.max(1, seconds - left)));
         return (result.isKept() ? StartFailure.Exit.OK : StartFailure.Exit.DAMAGE).code();
     }
 

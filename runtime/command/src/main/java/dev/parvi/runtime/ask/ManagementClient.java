@@ -40,6 +40,7 @@ final class ManagementClient {
             "invalid-entity",
             "unknown-entity-type",
             "unknown-consumer",
+            "unknown-event",
             "not-held",
             "invalid-position",
             "purge-not-skipped");
@@ -75,8 +76,10 @@ final class ManagementClient {
                     StartFailure.Exit.MACHINE,
                     "No node of this machine runs on the data folder " + folder
                             + ": specify the folder with --data, or a node with --node http://HOST:9080.");
+        var scheme =
+                signIn.hasCertificates() ? "https" : settings.managementTls().scheme();
         var urls = liveNodes.stream()
-                .map(member -> settings.managementTls().scheme() + "://" + member.contactPoint())
+                .map(member -> scheme + "://" + member.contactPoint())
                 .toList();
         // A frozen node is also in the list, so the first one that responds is used.
         return urls.stream().filter(this::answers).findFirst().orElse(urls.get(0));
@@ -85,6 +88,22 @@ final class ManagementClient {
     private Config config() {
         Map<String, String> keys = data == null ? Map.of() : Map.of("parvi.node.data", data.toString());
         return LayeredSettings.of(System.getenv(), List.of(), keys).effective();
+    }
+
+    /** Returns a client with the same options for the client port. */
+    SignedInClient forClients() {
+        return signIn.client(config(), "parvi.http.tls");
+    }
+
+    /** Returns false if the node wants a token and the user has given none. */
+    boolean isAllowed(String url, String path) {
+        try {
+            var answer = send(HttpRequest.newBuilder(URI.create(url + path)).timeout(ANSWER_MAX));
+            return answer.statusCode() != 401
+                    || answer.request().headers().firstValue("Authorization").isPresent();
+        } catch (IOException reportedByTheNextRequest) {
+            return true;
+        }
     }
 
     private boolean answers(String url) {
@@ -127,7 +146,8 @@ final class ManagementClient {
         } catch (IOException unavailable) {
             throw StartFailure.of(
                     StartFailure.Exit.MACHINE,
-                    "No node answers at " + url + ": specify the address of a management port.");
+                    TlsErrors.explain(url, unavailable)
+                            .orElse("No node answers at " + url + ": specify the address of a management port."));
         } catch (IllegalArgumentException wrong) {
             throw StartFailure.usage("--node must be like http://127.0.0.1:9080, but is " + node + ".");
         }

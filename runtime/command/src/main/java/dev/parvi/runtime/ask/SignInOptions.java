@@ -48,6 +48,10 @@ public final class SignInOptions {
         return new SignedInClient(builder.build(), token());
     }
 
+    boolean hasCertificates() {
+        return certificates != null;
+    }
+
     private Optional<TlsFolder> certificates(Config settings, String section) {
         return certificates == null
                 ? TlsSettings.from(settings, section).folder()

@@ -2,6 +2,7 @@ package dev.parvi.runtime.command;
 
 import dev.parvi.entity.text.Passwords;
 import dev.parvi.runtime.ConfigLayers;
+import dev.parvi.runtime.ask.CheckCommand;
 import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ExplainCommand;
 import dev.parvi.runtime.ask.TopCommand;
@@ -28,6 +29,7 @@ import picocli.CommandLine.ParseResult;
         versionProvider = Parvi.Version.class,
         subcommands = {
             NewCommand.class,
+            BundleCommand.class,
             RunCommand.class,
             ClusterCommand.class,
             ConfigCommand.class,
@@ -40,6 +42,7 @@ import picocli.CommandLine.ParseResult;
             ImportCommand.class,
             VerifyCommand.class,
             LostCommand.class,
+            CheckCommand.class,
             ExplainCommand.class,
             TopCommand.class,
             ConsumersCommand.class,

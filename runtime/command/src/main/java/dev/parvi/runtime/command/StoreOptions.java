@@ -100,7 +100,7 @@ final class StoreOptions {
         try {
             return work.get();
         } catch (UnusableStore failure) {
-            throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(failure.getMessage()));
+            throw StartFailure.of(failure);
         } catch (IllegalArgumentException wrong) {
             throw StartFailure.usage(NodeSettings.sentence(wrong.getMessage()));
         }

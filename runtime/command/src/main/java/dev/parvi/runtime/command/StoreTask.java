@@ -69,7 +69,7 @@ abstract class StoreTask implements Callable<Integer> {
             throw StartFailure.of(exit, NodeSettings.sentence(failure.sentence()));
         } catch (UnusableStore failure) {
             progress.end();
-            throw StartFailure.of(StartFailure.Exit.MACHINE, NodeSettings.sentence(failure.getMessage()));
+            throw StartFailure.of(failure);
         } catch (DamagedRecord damaged) {
             progress.end();
             throw StartFailure.of(StartFailure.Exit.DAMAGE, NodeSettings.sentence(damaged.getMessage()));

@@ -101,7 +101,7 @@ class LoadCommandIT {
         var url = "http://127.0.0.1:" + server.getAddress().getPort();
 
         assertThatExceptionOfType(StartFailure.class)
-                .isThrownBy(() -> LoadClient.requireAccounts(client, url, Duration.ofMillis(200)))
+                .isThrownBy(() -> LoadClient.findCounter(client, url, Duration.ofMillis(200)))
                 .withMessageContaining(url)
                 .withMessageContaining("404");
     }

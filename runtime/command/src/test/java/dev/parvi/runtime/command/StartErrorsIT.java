@@ -130,7 +130,15 @@ class StartErrorsIT {
     @Tag("long")
     @Test
     void an_unknown_store_is_reported() throws Exception {
-        assertFailure(3, "oracle:", "run", "--port", "0", "--management-port", "0", "--store", "oracle:x");
+        assertFailure(2, "oracle:", "run", "--port", "0", "--management-port", "0", "--store", "oracle:x");
+    }
+
+    @Test
+    void a_malformed_url_is_not_waited_for() throws Exception {
+        var patient = "--set=parvi.persistence.give-up-after=10m";
+        assertFailure(2, "has the port 0", "store", "migrate", "--store=cassandra://db:0/shop", patient);
+        assertFailure(
+                2, "names no database", "run", "--port=0", "--management-port=0", "--store=postgres://db", patient);
     }
 
     @Test

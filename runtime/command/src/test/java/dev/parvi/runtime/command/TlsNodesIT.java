@@ -17,7 +17,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,7 +72,25 @@ class TlsNodesIT {
                                     "--node=" + nodes.get(1).group(2),
                                     "--certificates=" + certificates.resolve("alice")))
                     .isZero();
+            var check = List.of(
+                    "check", "--node=" + nodes.get(1).group(2), "--certificates=" + certificates.resolve("alice"));
+            await().atMost(START_MAX)
+                    .until(() -> exitCode(
+                                    check,
+                                    "--nodes=2",
+                                    "--clients=" + nodes.get(0).group(1))
+                            == 0);
+            assertThat(exitCode(check, "--nodes=3")).isEqualTo(3);
+            assertThat(exitCode(check, "--clients=" + nodes.get(0).group(2))).isEqualTo(3);
+            await().atMost(START_MAX)
+                    .untilAsserted(() -> assertThat(send(nodes.get(0).group(2) + "/metrics", ""))
+                            .contains("parvi_certificate_expiry_timestamp_seconds{file=\"" + node.resolve("tls.crt")));
         }
+    }
+
+    private static int exitCode(List<String> arguments, String... more) {
+        return Parvi.commandLine()
+                .execute(Stream.concat(arguments.stream(), Stream.of(more)).toArray(String[]::new));
     }
 
     private static String query(ClientOptions options) {

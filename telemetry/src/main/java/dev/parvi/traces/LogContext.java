@@ -1,18 +1,17 @@
-package dev.parvi.sharding;
+package dev.parvi.traces;
 
-import dev.parvi.traces.Traceparent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
 /**
- * Adds the entity, revision and trace id of a command to all log lines of the current thread, including those of the author's code. Closing
+ * Adds the entity, revision and trace id of a command or an event to all log lines of the current thread, including those of the author's code. Closing
  * it restores the previous values.
  */
-final class LogContext implements AutoCloseable {
-    static final String ENTITY = "entity";
-    static final String REVISION = "revision";
+public final class LogContext implements AutoCloseable {
+    public static final String ENTITY = "entity";
+    public static final String REVISION = "revision";
     /** The name that OpenTelemetry uses, so that log stores find the lines of a trace. */
-    static final String TRACE = "trace_id";
+    public static final String TRACE = "trace_id";
 
     private final @Nullable String entityBefore = MDC.get(ENTITY);
     private final @Nullable String revisionBefore = MDC.get(REVISION);
@@ -26,10 +25,16 @@ final class LogContext implements AutoCloseable {
      * @param revision the revision of the entity when the command is decided
      * @param traceparent the W3C traceparent, or empty
      */
-    static LogContext of(String entity, long revision, String traceparent) {
-        var opened = new LogContext();
+    public static LogContext of(String entity, long revision, String traceparent) {
+        var opened = ofTrace(traceparent);
         MDC.put(ENTITY, entity);
         MDC.put(REVISION, Long.toString(revision));
+        return opened;
+    }
+
+    /** Sets only the trace id, for work that belongs to no entity. */
+    static LogContext ofTrace(String traceparent) {
+        var opened = new LogContext();
         var trace = Traceparent.traceId(traceparent);
         if (!trace.isEmpty()) MDC.put(TRACE, trace);
         return opened;

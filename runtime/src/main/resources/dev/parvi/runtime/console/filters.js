@@ -1,0 +1,83 @@
+/** The conditions for a list of entities: the start of the id, or the fields of an index. */
+import { useEffect, useState } from "preact/hooks";
+import { html } from "./html.js";
+import { ask, clientPath } from "./node.js";
+import { resolve } from "./operations.js";
+
+/** Returns the indexes of a type, each with the names and schemas of its fields. */
+function indexesOf(contract, type) {
+  const list = contract?.paths[`/${type}`]?.get;
+  const parameters = new Map(list?.parameters.map((each) => [each.name, each]));
+  const fieldOf = (name) => ({ name, schema: resolve(contract, parameters.get(name).schema.items), hasRange: parameters.has(`${name}.from`) });
+  return (list?.["x-parvi-indexes"] ?? []).map((name) => ({ name, fields: name.split(", ").map(fieldOf) }));
+}
+
+/** An index answers values for its first fields, and a range and an order for the next one. */
+function partsOf(index, values) {
+  const given = index.fields.findIndex(({ name }) => !values[name]);
+  return given < 0 ? { shown: index.fields } : { shown: index.fields.slice(0, given + 1), open: index.fields[given] };
+}
+
+/** A field for a time has the local time without a zone. */
+const textOf = (field, value) => (field.schema.format === "date-time" ? new Date(value).toISOString() : value);
+
+function queryOf(index, values) {
+  if (!index) return new URLSearchParams({ prefix: values[""] ?? "" }).toString();
+  const { shown, open } = partsOf(index, values);
+  const query = new URLSearchParams();
+  for (const field of shown)
+    for (const name of field === open ? [`${field.name}.from`, `${field.name}.before`] : [field.name]) if (values[name]) query.set(name, textOf(field, values[name]));
+  if (open?.hasRange) query.set("orderBy", (values["-"] ? "-" : "") + open.name);
+  return query.toString();
+}
+
+/** onChange receives the parameters of the list. */
+export function Filters({ type, onChange }) {
+  const [contract, setContract] = useState(null);
+  const [{ chosen, values }, setState] = useState({ chosen: "", values: {} });
+  useEffect(() => {
+    // The list reports a node that does not respond.
+    ask(clientPath("/openapi.json")).then(setContract, () => {});
+  }, []);
+  const indexes = indexesOf(contract, type);
+  const index = indexes.find(({ name }) => name === chosen);
+  const query = queryOf(index, values).replaceAll("+", "%20");
+  useEffect(() => onChange(query), [query]);
+  const set = (name, value) => setState({ chosen, values: { ...values, [name]: value } });
+  const input = (label, name, schema) => html`<${Value} key=${name} label=${label} schema=${schema} value=${values[name] ?? ""} onInput=${(value) => set(name, value)} />`;
+  const { shown, open } = index ? partsOf(index, values) : { shown: [] };
+  return html`
+    <p class="slider">
+      ${indexes.length > 0 &&
+      html`<label>
+        By${" "}
+        <select aria-label="Index" value=${chosen} onChange=${(event) => setState({ chosen: event.target.value, values: {} })}>
+          <option value="">id</option>
+          ${indexes.map(({ name }) => html`<option key=${name}>${name}</option>`)}
+        </select>
+      </label>`}
+      ${!index && input("Ids that start with", "", {})} ${shown.map(({ name, schema }) => input(`${name} is`, name, schema))}
+      ${open?.hasRange &&
+      html`
+        ${input("or from", `${open.name}.from`, open.schema)} ${input("and before", `${open.name}.before`, open.schema)}
+        <label><input type="checkbox" checked=${Boolean(values["-"])} onChange=${(event) => set("-", event.target.checked)} /> descending</label>
+      `}
+    </p>
+  `;
+}
+
+function Value({ label, schema, value, onInput }) {
+  const choices = schema.enum ?? (schema.type === "boolean" ? ["false", "true"] : null);
+  const change = (event) => onInput(event.target.value);
+  return html`
+    <label>
+      ${label + " "}
+      ${choices
+        ? html`<select aria-label=${label} value=${value} onChange=${change}>
+            <option value="">any</option>
+            ${choices.map((each) => html`<option key=${each}>${each}</option>`)}
+          </select>`
+        : html`<input type=${schema.format === "date-time" ? "datetime-local" : "text"} value=${value} onInput=${change} />`}
+    </label>
+  `;
+}
