@@ -2,63 +2,105 @@
 # Tests Parvi on a real Kubernetes cluster, in a new namespace that is deleted afterwards: forms a cluster, then kills, drains, restarts and scales
 # its pods under a load that checks acknowledged commands. Prints a table. Requires kubectl and an image that the machines can pull.
 #   deploy/e2e.sh [--context NAME] [--image NAME] [--manifest FILE] [--keep]
+# With --values, the manifest has only what the chart needs, and Helm installs it. --tls names the secret of the client port.
+#   deploy/e2e.sh --image NAME:TAG --manifest FILE --values FILE [--tls SECRET] [--autoscale]
+# Or, as root, with a service from parvi new on a Kubernetes from packages, which exists only during the test:
+#   deploy/e2e.sh --local postgres|cassandra [--autoscale]
+# shellcheck disable=SC2317 # Functions are called by a trap and by row.
 set -euo pipefail
 cd "$(dirname "$0")"
 
 kubectl=(kubectl)
+helm=(helm)
 manifest=manifests/small.yaml
 image=
+values=
+tls=
 keep=false
+autoscale=false
 while [ $# -gt 0 ]; do
   case $1 in
-    --context) kubectl+=(--context "$2"); shift 2 ;;
+    --local) shift; exec e2e/local "$@" ;;
+    --context) kubectl+=(--context "$2"); helm+=(--kube-context "$2"); shift 2 ;;
     --image) image=$2; shift 2 ;;
     --manifest) manifest=$2; shift 2 ;;
+    --values) values=$2; shift 2 ;;
+    --tls) tls=$2; shift 2 ;;
+    --autoscale) autoscale=true; shift ;;
     --keep) keep=true; shift ;;
-    *) sed -n '2,4s/^# *//p' "$0" >&2; exit 2 ;;
+    *) sed -n '2,8s/^# \?//p' e2e.sh >&2; exit 2 ;;
   esac
 done
 [ -n "$image" ] || image=$(sed -n 's/^ *image: "\(parvi:.*\)"$/\1/p' "$manifest" | head -n 1)
 
 namespace=parvi-e2e-$$
+output=$(mktemp)
 failed=0
 cordoned=
 k() { "${kubectl[@]}" --namespace "$namespace" "$@"; }
+h() { "${helm[@]}" --namespace "$namespace" "$@"; }
 say() { echo "e2e: $*" >&2; }
-# shellcheck disable=SC2317 # Called by a trap or by row.
 finish() {
+  if [ $? -ne 0 ]; then
+    k get pods >&2 || true
+    k logs --selector=app.kubernetes.io/instance=parvi --prefix --tail=15 >&2 || true
+  fi
+  rm -f "$output"
   [ -z "$cordoned" ] || k uncordon "$cordoned" >/dev/null
   if $keep; then say "kept: namespace $namespace"; else "${kubectl[@]}" delete namespace "$namespace" --wait=false >/dev/null; fi
 }
 
 field() { sed -n "s/.*\"$1\": \([0-9]*\).*/\1/p" <<<"$2"; }
 
-# row STEP SECONDS MAY_FAIL COMMAND...: runs the command while a pod sends deposits for this number of seconds. With "no", no request may fail.
-row() {
-  local step=$1 seconds=$2 may_fail=$3 begin took phase result verdict=ok
-  shift 3
-  say "$step"
-  k delete pod load --ignore-not-found >/dev/null
-  k run load --image="$image" --restart=Never -- dev load http://parvi:8080 --seconds "$seconds" --json >/dev/null
+# start_load RATE: returns when the first deposits are acknowledged.
+start_load() {
+  local url=http://parvi:8080 mounts='' volumes='' more=''
+  if [ -n "$tls" ]; then
+    url=https://parvi:8080
+    more=', "--certificates=/tls"'
+    mounts='{"name": "tls", "mountPath": "/tls"}'
+    volumes="{\"name\": \"tls\", \"secret\": {\"secretName\": \"$tls\"}}"
+  fi
+  k apply -f - >/dev/null <<EOF
+apiVersion: v1
+kind: Pod
+metadata: {name: load}
+spec:
+  restartPolicy: Never
+  terminationGracePeriodSeconds: 240
+  volumes: [$volumes]
+  containers:
+    - name: load
+      image: $image
+      args: [dev, load, "$url", --seconds=1800, --rate=$1, --json$more]
+      env: [{name: JDK_JAVA_OPTIONS, value: -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m}]
+      volumeMounts: [$mounts]
+EOF
   k wait pod/load --for=condition=Ready --timeout=3m >/dev/null
-  sleep 5
+  k logs --follow load >"$output" &
+  until grep -q acknowledged "$output" || ! kill -0 $! 2>/dev/null; do sleep 1; done
+}
+
+# row STEP RATE MAY_FAIL COMMAND...: runs the command while a pod sends this many deposits a second. With "no", no request may fail.
+row() {
+  local step=$1 may_fail=$3 begin took result verdict=ok
+  say "$step"
+  start_load "$2"
+  shift 3
   begin=$SECONDS
   # Hides expected warnings: evictions that wait for the disruption budget, and immediate deletions.
-  "$@" >/dev/null 2> >(grep -v 'will retry after\|^Warning: Immediate deletion' >&2 || true)
+  "$@" >/dev/null 2> >(grep -v 'will retry after\|^Warning: Immediate deletion' >&2 || true) || verdict="the step has failed"
   # Wait until the controller has noticed the change.
   sleep 3
   k rollout status statefulset/parvi --timeout=10m >/dev/null
   took=$((SECONDS - begin))
-  [ "$took" -lt "$seconds" ] || verdict="longer than the load"
-  phase=
-  until [ "$phase" = Succeeded ] || [ "$phase" = Failed ]; do
-    sleep 2
-    phase=$(k get pod load --output 'jsonpath={.status.phase}')
-  done
-  result=$(k logs load | grep '"kept"' || true)
-  [ "$phase" = Succeeded ] || verdict="not kept"
+  k delete pod load >/dev/null
+  wait
+  result=$(grep '"kept"' "$output" || true)
   if [ -z "$result" ]; then
-    verdict="no result of the load"
+    verdict="no result of the load: $(tail -n 1 "$output")"
+  elif [ "$(field lost "$result")$(field twice "$result")$(field undecided "$result")" != 000 ]; then
+    verdict="not kept"
   elif [ "$may_fail" = no ] && [ "$(field failedRequests "$result")" != 0 ]; then
     verdict="requests failed"
   fi
@@ -67,33 +109,61 @@ row() {
     "$(field failedRequests "$result")" "$(field slowestMillis "$result")" "$verdict"
 }
 
-# shellcheck disable=SC2317
 kill_pod() { k delete pod parvi-1 --grace-period=0 --force; }
-# shellcheck disable=SC2317
 drain_machine() {
   cordoned=$(k get pod parvi-0 --output 'jsonpath={.spec.nodeName}')
   k drain "$cordoned" --ignore-daemonsets --delete-emptydir-data --force --pod-selector=app.kubernetes.io/name=parvi --timeout=5m
+}
+upgrade() { h upgrade parvi helm/parvi --reuse-values --timeout=10m "$@"; }
+roll() {
+  if [ -n "$values" ]; then upgrade --set verify.enabled=true --set-string podAnnotations.rolled=1; else k rollout restart statefulset/parvi; fi
+}
+scale() {
+  if [ -n "$values" ]; then upgrade --set "replicas=$1" --no-hooks; else k scale statefulset/parvi --replicas="$1"; fi
+  await_pods "$1"
+}
+await_pods() {
+  k wait statefulset/parvi --for="jsonpath={.status.replicas}=$1" --timeout=10m &&
+    k wait statefulset/parvi --for="jsonpath={.status.readyReplicas}=$1" --timeout=10m
+}
+# The command is on the path of the image, and a pod has the settings for it.
+check() { h test parvi --timeout=5m && k exec parvi-0 -- parvi verify --config /etc/parvi/parvi.conf; }
+leftovers() { k get jobs,pods,statefulsets,configmaps --selector=app.kubernetes.io/instance=parvi --output name; }
+uninstall() {
+  local end=$((SECONDS + 180))
+  h uninstall parvi >/dev/null
+  while [ -n "$(leftovers)" ] && [ $SECONDS -lt $end ]; do sleep 2; done
+  [ -z "$(leftovers)" ] || failed=1
+  printf '%-14s left: %s\n' uninstall "$(leftovers | xargs | grep . || echo nothing)"
 }
 
 "${kubectl[@]}" create namespace "$namespace" >/dev/null
 trap finish EXIT
 say "forming a cluster in the namespace $namespace"
 sed "s|image: \"parvi:.*\"|image: \"$image\"|" "$manifest" | k apply -f - >/dev/null
+[ -z "$values" ] || h install parvi helm/parvi --values "$values" --set-string "image.repository=${image%:*},image.tag=${image##*:}" >/dev/null
 k rollout status statefulset/parvi --timeout=20m >/dev/null
 formed=$SECONDS
 
 printf '%-14s %6s %9s %5s %6s %7s %10s\n' step s kept lost twice failed 'slowest ms'
 printf '%-14s %6s\n' form "$formed"
-row serve 20 no true
-row "kill a pod" 60 yes kill_pod
+if [ -n "$values" ]; then row "helm test" 20 no check; else row serve 20 no sleep 10; fi
+row "kill a pod" 20 yes kill_pod
 if [ "$(k get nodes --output name | wc -l)" -gt 1 ]; then
-  row "drain a node" 150 no drain_machine
+  row "drain a node" 20 no drain_machine
   k uncordon "$cordoned" >/dev/null
   cordoned=
 else
   printf '%-14s skipped: there is one machine\n' "drain a node"
 fi
-row roll 240 no k rollout restart statefulset/parvi
-row "scale to 5" 90 no k scale statefulset/parvi --replicas=5
-row "scale to 3" 150 no k scale statefulset/parvi --replicas=3
+row roll 20 no roll
+if $autoscale; then
+  # The values have the autoscaler, for 3 to 4 pods.
+  row "load rises" 100000 no await_pods 4
+  row "load falls" 5 no await_pods 3
+else
+  row "scale to 5" 20 no scale 5
+  row "scale to 3" 20 no scale 3
+fi
+[ -z "$values" ] || uninstall
 exit "$failed"

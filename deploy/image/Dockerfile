@@ -5,7 +5,9 @@ FROM ${MAVEN} AS build
 WORKDIR /parvi
 COPY . .
 ENV MAVEN_ARGS=-Dmaven.repo.local=/maven MAVEN_USER_HOME=/maven
-RUN --mount=type=cache,target=/maven deploy/image/build
+# Such as "--connector kafka".
+ARG OPTIONS=""
+RUN --mount=type=cache,target=/maven deploy/image/build ${OPTIONS}
 
 FROM scratch
 COPY --from=build /parvi/deploy/image/target/root/ /

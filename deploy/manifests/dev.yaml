@@ -28,6 +28,14 @@ spec:
         - podSelector: {}
       ports:
         - port: http
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: parvi-test
+              app.kubernetes.io/instance: parvi
+      ports:
+        - port: management
+        - port: http
 ---
 apiVersion: v1
 kind: ServiceAccount

@@ -31,6 +31,14 @@ spec:
       ports:
         - port: http
     - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: parvi-test
+              app.kubernetes.io/instance: parvi
+      ports:
+        - port: management
+        - port: http
+    - from:
         - namespaceSelector:
             matchLabels:
               kubernetes.io/metadata.name: monitoring
@@ -225,16 +233,16 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
-            - name: PARVI_PERSISTENCE_CASSANDRA_PASSWORD
+            - name: "PARVI_PERSISTENCE_CASSANDRA_PASSWORD"
               valueFrom:
                 secretKeyRef:
-                  name: parvi-cassandra
-                  key: password
-            - name: PARVI_PERSISTENCE_CASSANDRA_USER
+                  name: "parvi-cassandra"
+                  key: "password"
+            - name: "PARVI_PERSISTENCE_CASSANDRA_USER"
               valueFrom:
                 secretKeyRef:
-                  name: parvi-cassandra
-                  key: user
+                  name: "parvi-cassandra"
+                  key: "user"
           ports:
             - name: http
               containerPort: 8080
@@ -298,7 +306,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: parvi-migrate-6c2bf109
+  name: parvi-migrate-069d921c
   labels:
     app.kubernetes.io/name: parvi
     app.kubernetes.io/instance: parvi
@@ -315,7 +323,6 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      restartPolicy: OnFailure
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -324,6 +331,8 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      serviceAccountName: parvi
+      restartPolicy: OnFailure
       containers:
         - name: migrate
           image: "parvi:0.1.0-SNAPSHOT"
@@ -336,16 +345,16 @@ spec:
             - --set
             - parvi.persistence.give-up-after=10m
           env:
-            - name: PARVI_PERSISTENCE_CASSANDRA_PASSWORD
+            - name: "PARVI_PERSISTENCE_CASSANDRA_PASSWORD"
               valueFrom:
                 secretKeyRef:
-                  name: parvi-cassandra
-                  key: password
-            - name: PARVI_PERSISTENCE_CASSANDRA_USER
+                  name: "parvi-cassandra"
+                  key: "password"
+            - name: "PARVI_PERSISTENCE_CASSANDRA_USER"
               valueFrom:
                 secretKeyRef:
-                  name: parvi-cassandra
-                  key: user
+                  name: "parvi-cassandra"
+                  key: "user"
           resources:
             requests:
               cpu: 100m

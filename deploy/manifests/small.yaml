@@ -57,6 +57,14 @@ spec:
         - podSelector: {}
       ports:
         - port: http
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: parvi-test
+              app.kubernetes.io/instance: parvi
+      ports:
+        - port: management
+        - port: http
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -424,7 +432,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: parvi-migrate-b835d734
+  name: parvi-migrate-5708969c
   labels:
     app.kubernetes.io/name: parvi
     app.kubernetes.io/instance: parvi
@@ -441,7 +449,6 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      restartPolicy: OnFailure
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -450,6 +457,8 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      serviceAccountName: parvi
+      restartPolicy: OnFailure
       containers:
         - name: migrate
           image: "parvi:0.1.0-SNAPSHOT"

@@ -22,6 +22,41 @@ tests:
               summary: 'Node a is down'
               description: 'Prometheus cannot read its metrics. Its entities move to other nodes, if there are any.'
               runbook: docs/runbook.md#parvinodedown
+  - name: ParviNoNodes
+    interval: 1m
+    input_series:
+      - series: 'up{job="parvi",namespace="shop",instance="shop"}'
+        values: '1x10 stale'
+      - series: 'up{job="parvi",namespace="bank",instance="bank"}'
+        values: '1x60'
+    alert_rule_test:
+      - alertname: ParviNoNodes
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels:
+              job: parvi
+              namespace: shop
+              severity: critical
+            exp_annotations:
+              summary: 'A cluster has no nodes'
+              description: 'Prometheus finds none to read, so no other alert can fire.'
+              runbook: docs/runbook.md#parvinonodes
+  - name: ParviNoNodes without any target
+    interval: 1m
+    input_series:
+      - series: 'up{job="other"}'
+        values: '1x10'
+    alert_rule_test:
+      - alertname: ParviNoNodes
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              job: parvi
+              severity: critical
+            exp_annotations:
+              summary: 'A cluster has no nodes'
+              description: 'Prometheus finds none to read, so no other alert can fire.'
+              runbook: docs/runbook.md#parvinonodes
   - name: ParviNodeNotReady
     interval: 1m
     input_series:
@@ -257,6 +292,84 @@ tests:
               summary: 'Scheduled commands of mails are late'
               description: 'One in ten is sent more than five seconds after its time.'
               runbook: docs/runbook.md#parvicommandslate
+  - name: ParviKafkaBehind
+    interval: 1m
+    input_series:
+      - series: 'parvi_kafka_lag{topic="stuck",instance="a"}'
+        values: '7x30'
+      - series: 'parvi_kafka_lag{topic="busy",instance="a"}'
+        values: '500x30'
+      - series: 'parvi_kafka_records_total{topic="busy",outcome="handled",instance="b"}'
+        values: '0+1000x30'
+    alert_rule_test:
+      - alertname: ParviKafkaBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels:
+              topic: stuck
+              severity: warning
+            exp_annotations:
+              summary: '7 records of stuck wait'
+              description: 'That is more than the cluster has handled in five minutes.'
+              runbook: docs/runbook.md#parvikafkabehind
+  - name: ParviDeadLetters
+    interval: 1m
+    input_series:
+      - series: 'parvi_kafka_records_total{topic="positions",outcome="dead-letter",instance="a"}'
+        values: '0x5 1x20'
+      - series: 'parvi_kafka_records_total{topic="orders",outcome="handled",instance="a"}'
+        values: '0+10x30'
+    alert_rule_test:
+      - alertname: ParviDeadLetters
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              topic: positions
+              severity: warning
+            exp_annotations:
+              summary: 'Records of positions have become dead letters'
+              description: 'They have had no effect. The header parvi-reason of each says why.'
+              runbook: docs/runbook.md#parvideadletters
+  - name: ParviCertificateExpires
+    interval: 1m
+    input_series:
+      - series: 'parvi_certificate_start_timestamp_seconds{file="tls.crt",instance="a"}'
+        values: '0x70'
+      - series: 'parvi_certificate_expiry_timestamp_seconds{file="tls.crt",instance="a"}'
+        values: '4000x70'
+      - series: 'parvi_certificate_start_timestamp_seconds{file="ca.crt",instance="a"}'
+        values: '0x70'
+      - series: 'parvi_certificate_expiry_timestamp_seconds{file="ca.crt",instance="a"}'
+        values: '6000x70'
+    alert_rule_test:
+      - alertname: ParviCertificateExpires
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels:
+              file: tls.crt
+              severity: warning
+            exp_annotations:
+              summary: 'tls.crt expires in 6m 40s'
+              description: 'It should have been renewed by now.'
+              runbook: docs/runbook.md#parvicertificateexpires
+  - name: ParviCertificateExpired
+    interval: 1m
+    input_series:
+      - series: 'parvi_certificate_expiry_timestamp_seconds{file="tls.crt",instance="a"}'
+        values: '300x20'
+      - series: 'parvi_certificate_expiry_timestamp_seconds{file="ca.crt",instance="a"}'
+        values: '6000x20'
+    alert_rule_test:
+      - alertname: ParviCertificateExpired
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              file: tls.crt
+              severity: critical
+            exp_annotations:
+              summary: 'tls.crt has expired'
+              description: 'New connections fail, although the nodes are ready.'
+              runbook: docs/runbook.md#parvicertificateexpired
   - name: ParviTaskFails
     interval: 30s
     input_series:
@@ -394,6 +507,40 @@ tests:
               summary: 'The heap of a is full'
               description: 'Garbage collection slows the node down, and it will run out of memory. Reduce parvi.sharding.live-entities-max or increase the heap.'
               runbook: docs/runbook.md#parviheapfull
+  - name: a healthy cluster hides no problem of another one
+    interval: 1m
+    input_series:
+      - series: 'parvi_requests_total{outcome="not-serving",namespace="shop"}'
+        values: '0+10x30'
+      - series: 'parvi_requests_total{outcome="ok",namespace="bank"}'
+        values: '0+100000x30'
+      - series: 'parvi_backup_configured{namespace="shop"}'
+        values: '1x30'
+      - series: 'parvi_backup_configured{namespace="bank"}'
+        values: '1x30'
+      - series: 'parvi_backup_age_seconds{namespace="bank"}'
+        values: '2x30'
+    alert_rule_test:
+      - alertname: ParviRequestsFail
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              namespace: shop
+              severity: critical
+            exp_annotations:
+              summary: '100% of the requests fail because of the cluster'
+              description: 'Their entities are not available, the store does not respond, or the nodes are overloaded.'
+              runbook: docs/runbook.md#parvirequestsfail
+      - alertname: ParviBackupBehind
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              namespace: shop
+              severity: critical
+            exp_annotations:
+              summary: 'The backup is behind'
+              description: 'Its last cut is more than two minutes old, or no node writes it. Later commands could not be restored.'
+              runbook: docs/runbook.md#parvibackupbehind
   - name: a healthy cluster
     interval: 1m
     input_series:
@@ -453,6 +600,21 @@ tests:
         values: '80x60'
       - series: 'parvi_jvm_memory_max_bytes{area="heap",instance="a"}'
         values: '100x60'
+      - series: 'parvi_kafka_lag{topic="positions",instance="a"}'
+        values: '20x60'
+      - series: 'parvi_kafka_records_total{topic="positions",outcome="handled",instance="a"}'
+        values: '0+600x60'
+      - series: 'parvi_kafka_records_total{topic="positions",outcome="dead-letter",instance="a"}'
+        values: '3x60'
+      - series: 'parvi_certificate_start_timestamp_seconds{file="tls.crt",instance="a"}'
+        values: '0x60'
+      - series: 'parvi_certificate_expiry_timestamp_seconds{file="tls.crt",instance="a"}'
+        values: '86400x60'
+      # Other clusters in the same Prometheus have other sizes.
+      - series: 'parvi_members{status="up",namespace="bank",instance="d"}'
+        values: '1x60'
+      - series: 'parvi_members{status="up",namespace="bank",service="cards",instance="e"}'
+        values: '5x60'
     alert_rule_test:
       - alertname: ParviNodeDown
         eval_time: 50m
@@ -493,4 +655,14 @@ tests:
       - alertname: ParviThreadsBusy
         eval_time: 50m
       - alertname: ParviHeapFull
+        eval_time: 50m
+      - alertname: ParviNoNodes
+        eval_time: 50m
+      - alertname: ParviKafkaBehind
+        eval_time: 50m
+      - alertname: ParviDeadLetters
+        eval_time: 50m
+      - alertname: ParviCertificateExpires
+        eval_time: 50m
+      - alertname: ParviCertificateExpired
         eval_time: 50m

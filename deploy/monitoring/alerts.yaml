@@ -1,4 +1,5 @@
 # Alert rules for Prometheus. alerts-test.yaml tests each rule, and docs/runbook.md describes it.
+# The labels job, namespace and service tell clusters apart, as far as they exist.
 groups:
   - name: parvi
     rules:
@@ -11,6 +12,15 @@ groups:
           summary: 'Node {{ $labels.instance }} is down'
           description: 'Prometheus cannot read its metrics. Its entities move to other nodes, if there are any.'
           runbook: docs/runbook.md#parvinodedown
+      - alert: ParviNoNodes
+        expr: '(count by (job, namespace, service) (present_over_time(up{job="parvi"}[1d])) * 0 unless count by (job, namespace, service) (up{job="parvi"})) or on () absent(up{job="parvi"})'
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'A cluster has no nodes'
+          description: 'Prometheus finds none to read, so no other alert can fire.'
+          runbook: docs/runbook.md#parvinonodes
       - alert: ParviNodeNotReady
         expr: 'parvi_node_ready == 0'
         for: 2m
@@ -21,7 +31,7 @@ groups:
           description: 'It is not a member of the cluster, it is draining, or it cannot reach its entities.'
           runbook: docs/runbook.md#parvinodenotready
       - alert: ParviMembersUnreachable
-        expr: 'max(parvi_members_unreachable) > 0'
+        expr: 'max by (job, namespace, service) (parvi_members_unreachable) > 0'
         for: 1m
         labels:
           severity: warning
@@ -30,7 +40,7 @@ groups:
           description: 'They are not removed yet, so their entities are not available.'
           runbook: docs/runbook.md#parvimembersunreachable
       - alert: ParviClusterDivided
-        expr: 'max(parvi_members{status="up"}) != min(parvi_members{status="up"})'
+        expr: 'max by (job, namespace, service) (parvi_members{status="up"}) != min by (job, namespace, service) (parvi_members{status="up"})'
         for: 2m
         labels:
           severity: critical
@@ -39,7 +49,7 @@ groups:
           description: 'Some nodes see more members than others for longer than a failover takes. Possible causes are a network partition or two clusters.'
           runbook: docs/runbook.md#parviclusterdivided
       - alert: ParviRequestsFail
-        expr: 'sum(rate(parvi_requests_total{outcome=~"not-serving|overloaded|outcome-unknown|internal"}[5m])) / sum(rate(parvi_requests_total[5m])) > 0.01'
+        expr: 'sum by (job, namespace, service) (rate(parvi_requests_total{outcome=~"not-serving|overloaded|outcome-unknown|internal"}[5m])) / sum by (job, namespace, service) (rate(parvi_requests_total[5m])) > 0.01'
         for: 5m
         labels:
           severity: critical
@@ -48,7 +58,7 @@ groups:
           description: 'Their entities are not available, the store does not respond, or the nodes are overloaded.'
           runbook: docs/runbook.md#parvirequestsfail
       - alert: ParviSlow
-        expr: 'histogram_quantile(0.99, sum by (le, type) (rate(parvi_request_duration_seconds_bucket[5m]))) > 1'
+        expr: 'histogram_quantile(0.99, sum by (job, namespace, service, le, type) (rate(parvi_request_duration_seconds_bucket[5m]))) > 1'
         for: 10m
         labels:
           severity: warning
@@ -66,7 +76,7 @@ groups:
           description: 'One transaction has been running for {{ $value }} s, and all other writes wait for it.'
           runbook: docs/runbook.md#parvistorestalled
       - alert: ParviStoreFails
-        expr: 'sum by (instance) (rate(parvi_store_append_duration_seconds_count{result="failed"}[5m])) > 0.1'
+        expr: 'sum by (job, namespace, service, instance) (rate(parvi_store_append_duration_seconds_count{result="failed"}[5m])) > 0.1'
         for: 5m
         labels:
           severity: critical
@@ -75,7 +85,7 @@ groups:
           description: 'Commands fail with 503 or 504. Acknowledged commands are not lost.'
           runbook: docs/runbook.md#parvistorefails
       - alert: ParviFencesLost
-        expr: 'sum(rate(parvi_store_append_duration_seconds_count{result="fenced"}[10m])) > 0.2'
+        expr: 'sum by (job, namespace, service) (rate(parvi_store_append_duration_seconds_count{result="fenced"}[10m])) > 0.2'
         for: 10m
         labels:
           severity: warning
@@ -84,7 +94,7 @@ groups:
           description: 'Two nodes append to the same entities. A few fenced appends are normal when shards move. This many indicate two clusters with one store, or a removed member that is still running.'
           runbook: docs/runbook.md#parvifenceslost
       - alert: ParviEntitiesQuarantined
-        expr: 'sum(parvi_entities_quarantined) > 0'
+        expr: 'sum by (job, namespace, service) (parvi_entities_quarantined) > 0'
         for: 1m
         labels:
           severity: warning
@@ -93,7 +103,7 @@ groups:
           description: 'Their events are damaged or not supported by this release. Other entities are not affected.'
           runbook: docs/runbook.md#parvientitiesquarantined
       - alert: ParviConsumerBehind
-        expr: 'max by (consumer) (parvi_consumer_lag_seconds) > 60'
+        expr: 'max by (job, namespace, service, consumer) (parvi_consumer_lag_seconds) > 60'
         for: 5m
         labels:
           severity: warning
@@ -102,7 +112,7 @@ groups:
           description: 'Stored events wait, and what should follow from them does not happen.'
           runbook: docs/runbook.md#parviconsumerbehind
       - alert: ParviConsumerFails
-        expr: 'sum by (consumer) (parvi_consumer_held) > 0'
+        expr: 'sum by (job, namespace, service, consumer) (parvi_consumer_held) > 0'
         for: 10m
         labels:
           severity: warning
@@ -111,7 +121,7 @@ groups:
           description: 'The later events of these entities wait. Other entities are not affected.'
           runbook: docs/runbook.md#parviconsumerfails
       - alert: ParviConsumerStopped
-        expr: 'max by (consumer) (parvi_consumer_stopped) > 0'
+        expr: 'max by (job, namespace, service, consumer) (parvi_consumer_stopped) > 0'
         for: 2m
         labels:
           severity: critical
@@ -120,7 +130,7 @@ groups:
           description: 'It has lost its position in a restore or an import. It receives no events and sends no scheduled commands.'
           runbook: docs/runbook.md#parviconsumerstopped
       - alert: ParviCommandsLate
-        expr: 'histogram_quantile(0.9, sum by (le, consumer) (rate(parvi_consumer_timer_lateness_seconds_bucket[5m]))) > 5'
+        expr: 'histogram_quantile(0.9, sum by (job, namespace, service, le, consumer) (rate(parvi_consumer_timer_lateness_seconds_bucket[5m]))) > 5'
         for: 5m
         labels:
           severity: warning
@@ -128,8 +138,44 @@ groups:
           summary: 'Scheduled commands of {{ $labels.consumer }} are late'
           description: 'One in ten is sent more than five seconds after its time.'
           runbook: docs/runbook.md#parvicommandslate
+      - alert: ParviKafkaBehind
+        expr: 'max by (job, namespace, service, topic) (parvi_kafka_lag) > 0 unless max by (job, namespace, service, topic) (parvi_kafka_lag) < sum by (job, namespace, service, topic) (increase(parvi_kafka_records_total[5m]))'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} records of {{ $labels.topic }} wait'
+          description: 'That is more than the cluster has handled in five minutes.'
+          runbook: docs/runbook.md#parvikafkabehind
+      - alert: ParviDeadLetters
+        expr: 'sum by (job, namespace, service, topic) (increase(parvi_kafka_records_total{outcome="dead-letter"}[15m]) > 0 or (parvi_kafka_records_total{outcome="dead-letter"} > 0 unless parvi_kafka_records_total{outcome="dead-letter"} offset 15m)) > 0'
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Records of {{ $labels.topic }} have become dead letters'
+          description: 'They have had no effect. The header parvi-reason of each says why.'
+          runbook: docs/runbook.md#parvideadletters
+      - alert: ParviCertificateExpires
+        expr: 'min by (job, namespace, service, file) (parvi_certificate_expiry_timestamp_seconds - time() < (parvi_certificate_expiry_timestamp_seconds - parvi_certificate_start_timestamp_seconds) / 5 < 14 * 86400) > 0'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.file }} expires in {{ $value | humanizeDuration }}'
+          description: 'It should have been renewed by now.'
+          runbook: docs/runbook.md#parvicertificateexpires
+      - alert: ParviCertificateExpired
+        expr: 'min by (job, namespace, service, file) (parvi_certificate_expiry_timestamp_seconds) <= time()'
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.file }} has expired'
+          description: 'New connections fail, although the nodes are ready.'
+          runbook: docs/runbook.md#parvicertificateexpired
       - alert: ParviTaskFails
-        expr: 'max by (instance, task) (max_over_time(parvi_task_failing_seconds{task!~"held/.*"}[1m])) > 120'
+        expr: 'max by (job, namespace, service, instance, task) (max_over_time(parvi_task_failing_seconds{task!~"held/.*"}[1m])) > 120'
         for: 1m
         labels:
           severity: warning
@@ -138,7 +184,7 @@ groups:
           description: 'The node repeats it. Its /status has the reason.'
           runbook: docs/runbook.md#parvitaskfails
       - alert: ParviBackupBehind
-        expr: 'max(parvi_backup_age_seconds) > 120 or (max(parvi_backup_configured) > 0 unless max(parvi_backup_age_seconds))'
+        expr: 'max by (job, namespace, service) (parvi_backup_age_seconds) > 120 or (max by (job, namespace, service) (parvi_backup_configured) > 0 unless max by (job, namespace, service) (parvi_backup_age_seconds))'
         for: 3m
         labels:
           severity: critical
@@ -147,7 +193,7 @@ groups:
           description: 'Its last cut is more than two minutes old, or no node writes it. Later commands could not be restored.'
           runbook: docs/runbook.md#parvibackupbehind
       - alert: ParviStandbyBehind
-        expr: 'max(parvi_standby_age_seconds) > 60'
+        expr: 'max by (job, namespace, service) (parvi_standby_age_seconds) > 60'
         for: 3m
         labels:
           severity: warning
@@ -156,7 +202,7 @@ groups:
           description: 'Its last cut is more than a minute old. A forced promotion would lose the later commands.'
           runbook: docs/runbook.md#parvistandbybehind
       - alert: ParviOverloaded
-        expr: 'sum by (instance) (rate(parvi_http_refusals_total{reason="overloaded"}[5m])) > 1'
+        expr: 'sum by (job, namespace, service, instance) (rate(parvi_http_refusals_total{reason="overloaded"}[5m])) > 1'
         for: 5m
         labels:
           severity: warning
@@ -165,7 +211,7 @@ groups:
           description: 'Add nodes, use a faster store, or reduce the request rate of clients.'
           runbook: docs/runbook.md#parvioverloaded
       - alert: ParviThreadsBusy
-        expr: 'histogram_quantile(0.99, sum by (le, instance) (rate(parvi_dispatcher_delay_seconds_bucket[5m]))) > 0.5'
+        expr: 'histogram_quantile(0.99, sum by (job, namespace, service, le, instance) (rate(parvi_dispatcher_delay_seconds_bucket[5m]))) > 0.5'
         for: 5m
         labels:
           severity: warning

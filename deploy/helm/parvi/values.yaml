@@ -64,6 +64,12 @@ settings: {}
 # setting "payments.key-file".
 secrets: {}
 
+# Folders in /secrets of nodes and jobs, each from a secret or from any volume: {postgres: parvi-postgres, vault: {csi: {...}}}.
+files: {}
+
+# Environment variables of nodes and jobs, each a text or a key of a secret: {TZ: UTC, KAFKA_LOGIN: {name: kafka, key: jaas}}.
+env: {}
+
 # Whether to run the samples of the image instead of your entities.
 samples: false
 
@@ -94,6 +100,22 @@ service:
   type: ClusterIP
   annotations: {}
 
+# An Ingress for the client port. Add the controller's pods to networkPolicy.clients.
+ingress:
+  enabled: false
+  className: ""
+  host: ""
+  # A secret with the certificate for the host. Empty: HTTP.
+  tlsSecret: ""
+  annotations: {}
+
+# An HTTPRoute of the Gateway API for the client port. Add the gateway's pods to networkPolicy.clients.
+route:
+  enabled: false
+  # Such as [{name: public, namespace: gateway}].
+  parentRefs: []
+  hostnames: []
+
 # Secrets with tls.key, tls.crt and ca.crt, as created by cert-manager. The values may name the same one. Stop all nodes before you set or
 # remove a value, because nodes with and without TLS cannot communicate.
 tls:
@@ -115,6 +137,11 @@ signIn:
 management:
   # Additional host names for requests to the management port. IP addresses, localhost and the names of the services are always allowed.
   names: []
+
+test:
+  # A key of a secret with an operator's token for helm test, such as {name: parvi-test, key: token}. Without it, the test of nodes with
+  # sign-in only checks that both ports respond.
+  token: {}
 
 # The maximum number of seconds for a node to hand over its entities and leave the cluster.
 terminationGracePeriodSeconds: 120
@@ -156,6 +183,9 @@ dashboards:
   enabled: false
   labels: {grafana_dashboard: "1"}
 
+# Jobs get only the part nodeAffinity.
+affinity: {}
+priorityClassName: ""
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}

@@ -32,6 +32,23 @@
         <include>maven/**</include>
       </includes>
     </fileSet>
+    <fileSet>
+      <directory>../../deploy/helm/parvi</directory>
+      <outputDirectory>helm</outputDirectory>
+      <!-- Links to the files below. -->
+      <excludes>
+        <exclude>alerts.yaml</exclude>
+        <exclude>dashboards/**</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>../../deploy/monitoring</directory>
+      <outputDirectory>helm</outputDirectory>
+      <includes>
+        <include>alerts.yaml</include>
+        <include>dashboards/*</include>
+      </includes>
+    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>

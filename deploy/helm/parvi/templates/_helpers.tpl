@@ -1,3 +1,9 @@
+{{/* helm upgrade --reuse-values has only the values of the former chart. Each template that needs them begins by adding the newer ones that have parts. */}}
+{{- define "parvi.complete" -}}
+{{- $backup := dict "to" "" "keep" "30d" "s3" (dict "endpoint" "" "region" "") }}
+{{- $_ := merge .Values (dict "backup" $backup "serviceAccount" dict "verify" dict "signIn" dict "env" dict "ingress" dict "route" dict "test" dict "affinity" dict) }}
+{{- end }}
+
 {{- define "parvi.selector" -}}
 app.kubernetes.io/name: parvi
 app.kubernetes.io/instance: {{ .Release.Name }}
@@ -64,8 +70,16 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if ne (len (uniq (list (int .Values.ports.http) (int .Values.ports.management) (int .Values.ports.remote)))) 3 }}
 {{- fail "ports: http, management and remote must be different." }}
 {{- end }}
-{{- if and (ne .Values.service.type "ClusterIP") .Values.networkPolicy.enabled (not .Values.networkPolicy.clients) }}
-{{- fail (printf "service.type is %s, but networkPolicy.clients is empty: clients outside of the namespace would be blocked. List the allowed ones, such as {ipBlock: {cidr: 0.0.0.0/0}}." .Values.service.type) }}
+{{- range $reason, $isSet := dict (printf "service.type is %s" .Values.service.type) (ne .Values.service.type "ClusterIP") "ingress.enabled is true" .Values.ingress.enabled "route.enabled is true" .Values.route.enabled }}
+{{- if and $isSet $.Values.networkPolicy.enabled (not $.Values.networkPolicy.clients) }}
+{{- fail (printf "%s, but networkPolicy.clients is empty: clients outside of the namespace would be blocked. List the allowed ones, such as {ipBlock: {cidr: 0.0.0.0/0}}." $reason) }}
+{{- end }}
+{{- end }}
+{{- if and .Values.ingress.enabled (not .Values.ingress.host) }}
+{{- fail "ingress.enabled is true, but ingress.host is empty: the nodes would get the requests for all hosts." }}
+{{- end }}
+{{- if and .Values.route.enabled (not .Values.route.parentRefs) }}
+{{- fail "route.enabled is true, but route.parentRefs names no gateway." }}
 {{- end }}
 {{- end }}
 
@@ -97,12 +111,13 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- toJson $mounts }}
 {{- end }}
 
-{{/* The volume with a file for each secret setting. */}}
-{{- define "parvi.secretVolume" -}}
+{{/* The volumes of nodes and jobs: one with a file for each secret setting, and those of the value files. */}}
+{{- define "parvi.volumes" -}}
+{{- with .Values.secrets }}
 - name: secret-settings
   projected:
     sources:
-      {{- range $key, $from := .Values.secrets }}
+      {{- range $key, $from := . }}
       - secret:
           name: {{ $from.name | quote }}
           items:
@@ -110,11 +125,23 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
               path: {{ $key }}
       {{- end }}
 {{- end }}
+{{- range $name, $from := .Values.files }}
+- name: files-{{ $name }}
+  {{- toYaml (ternary (dict "secret" (dict "secretName" $from)) $from (kindIs "string" $from)) | nindent 2 }}
+{{- end }}
+{{- end }}
 
-{{- define "parvi.secretMount" -}}
+{{- define "parvi.volumeMounts" -}}
+{{- if .Values.secrets }}
 - name: secret-settings
   mountPath: /secrets/settings
   readOnly: true
+{{- end }}
+{{- range $name, $_ := .Values.files }}
+- name: files-{{ $name }}
+  mountPath: /secrets/{{ $name }}
+  readOnly: true
+{{- end }}
 {{- end }}
 
 {{/* The scheme of a port, for the secret with its certificate. */}}
@@ -194,14 +221,47 @@ image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{- end }}
 
-{{- define "parvi.secrets" -}}
-{{- range $variable, $from := .Values.store.secrets }}
-- name: {{ $variable }}
+{{/* Turns a map of texts and keys of secrets into environment variables. Kubernetes would expand $(NAME) in a text. */}}
+{{- define "parvi.variables" -}}
+{{- range $variable, $from := . }}
+- name: {{ $variable | quote }}
+  {{- if kindIs "map" $from }}
   valueFrom:
     secretKeyRef:
-      name: {{ $from.name }}
-      key: {{ $from.key }}
+      name: {{ $from.name | quote }}
+      key: {{ $from.key | quote }}
+  {{- else }}
+  value: {{ ternary $from (toJson $from) (kindIs "string" $from) | replace "$" "$$" | quote }}
+  {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The environment of nodes and jobs. */}}
+{{- define "parvi.env" -}}
+{{- include "parvi.variables" (merge dict .Values.env .Values.store.secrets) }}
+{{- end }}
+
+{{/* Where the pods of jobs and tests run, and with which rights. */}}
+{{- define "parvi.shortLivedPod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+{{- with .Values.imagePullSecrets }}
+imagePullSecrets: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.affinity.nodeAffinity }}
+affinity:
+  nodeAffinity: {{- toYaml . | nindent 4 }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ . | quote }}
+{{- end }}
+securityContext: {{- include "parvi.podSecurity" . | nindent 2 }}
 {{- end }}
 
 {{- define "parvi.podSecurity" -}}
@@ -244,27 +304,17 @@ capabilities:
 
 {{/* The pod of a job that runs one command on the store. Parameters: root, name, command, restartPolicy, memory, entities (a volume). */}}
 {{- define "parvi.jobPod" -}}
-automountServiceAccountToken: false
-enableServiceLinks: false
+{{ include "parvi.shortLivedPod" .root }}
+serviceAccountName: {{ .root.Release.Name }}
 restartPolicy: {{ .restartPolicy }}
-{{- with .root.Values.imagePullSecrets }}
-imagePullSecrets: {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- with .root.Values.nodeSelector }}
-nodeSelector: {{- toYaml . | nindent 2 }}
-{{- end }}
-{{- with .root.Values.tolerations }}
-tolerations: {{- toYaml . | nindent 2 }}
-{{- end }}
-securityContext: {{- include "parvi.podSecurity" . | nindent 2 }}
 containers:
   - name: {{ .name }}
     {{- include "parvi.image" .root | nindent 4 }}
     args:
       {{- toYaml .command | nindent 6 }}
       {{- include "parvi.storeArguments" .root | nindent 6 }}
-    {{- with .root.Values.store.secrets }}
-    env: {{- include "parvi.secrets" $.root | trim | nindent 6 }}
+    {{- with include "parvi.env" .root }}
+    env: {{- trim . | nindent 6 }}
     {{- end }}
     resources:
       requests:
@@ -276,8 +326,8 @@ containers:
     volumeMounts:
       - name: tmp
         mountPath: /tmp
-      {{- if .root.Values.secrets }}
-      {{- include "parvi.secretMount" . | nindent 6 }}
+      {{- with include "parvi.volumeMounts" .root }}
+      {{- trim . | nindent 6 }}
       {{- end }}
       {{- if .entities }}
       - name: entities
@@ -287,8 +337,8 @@ containers:
 volumes:
   - name: tmp
     emptyDir: {}
-  {{- if .root.Values.secrets }}
-  {{- include "parvi.secretVolume" .root | nindent 2 }}
+  {{- with include "parvi.volumes" .root }}
+  {{- trim . | nindent 2 }}
   {{- end }}
   {{- with .entities }}
   - name: entities

@@ -1,3 +1,4 @@
+{{- include "parvi.complete" . }}
 {{- if not (include "parvi.embedded" .) }}
 {{- $migrate := dict "root" . "name" "migrate" "command" (list "store" "migrate") "restartPolicy" "OnFailure" "memory" "512Mi" }}
 {{- $pod := include "parvi.jobPod" $migrate }}

@@ -43,7 +43,18 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  groups: {{- (.Files.Get "alerts.yaml" | fromYaml).groups | toYaml | nindent 4 }}
+  {{- $groups := (.Files.Get "alerts.yaml" | fromYaml).groups }}
+  {{- if .Values.serviceMonitor.enabled }}
+  {{- /* Each release has its own rules, which would otherwise fire for the others too. */}}
+  {{- $own := printf "namespace=%q,service=\"%s-management\"" .Release.Namespace .Release.Name }}
+  {{- range $groups }}
+  {{- range .rules }}
+  {{- $expr := regexReplaceAll "\\b(up|parvi_\\w+)\\{" .expr (printf "${1}{%s," $own) }}
+  {{- $_ := set . "expr" (regexReplaceAll "(parvi_\\w+)([^\\w{]|$)" $expr (printf "${1}{%s}${2}" $own)) }}
+  {{- end }}
+  {{- end }}
+  {{- end }}
+  groups: {{- toYaml $groups | nindent 4 }}
 {{- end }}
 {{- if .Values.dashboards.enabled }}
 ---

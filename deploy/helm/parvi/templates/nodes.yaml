@@ -1,3 +1,4 @@
+{{- include "parvi.complete" . -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -55,6 +56,12 @@ spec:
       {{- with .Values.tolerations }}
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
+      {{- with .Values.affinity }}
+      affinity: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . | quote }}
+      {{- end }}
       {{- if .Values.spread }}
       topologySpreadConstraints:
         {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
@@ -83,8 +90,19 @@ spec:
             - name: JDK_JAVA_OPTIONS
               value: {{ . | quote }}
             {{- end }}
-            {{- with .Values.store.secrets }}
-            {{- include "parvi.secrets" $ | trim | nindent 12 }}
+            {{- /* These are variables and not settings, so that images of earlier releases still start. */}}
+            {{- $defaults := dict }}
+            {{- if .Values.image.tag }}
+            {{- $_ := set $defaults "PARVI_SERVICE_VERSION" (include "parvi.version" .) }}
+            {{- end }}
+            {{- if hasKey .Values.settings "parvi.service.version" }}
+            {{- $_ := unset $defaults "PARVI_SERVICE_VERSION" }}
+            {{- end }}
+            {{- if regexMatch "(?m)^parvi\\.kafka[. ]" (include "parvi.settings" .) }}
+            {{- $_ := set $defaults "PARVI_CONNECTORS" "kafka" }}
+            {{- end }}
+            {{- with include "parvi.variables" (merge dict .Values.env .Values.store.secrets $defaults) }}
+            {{- trim . | nindent 12 }}
             {{- end }}
           {{- with .Values.backup.s3.secret }}
           envFrom:
@@ -141,8 +159,8 @@ spec:
               mountPath: /secrets/{{ $name }}
               readOnly: true
             {{- end }}
-            {{- if .Values.secrets }}
-            {{- include "parvi.secretMount" . | nindent 12 }}
+            {{- with include "parvi.volumeMounts" . }}
+            {{- trim . | nindent 12 }}
             {{- end }}
             {{- if .Values.backup.volume }}
             - name: backup
@@ -168,8 +186,8 @@ spec:
           secret:
             secretName: {{ $secret }}
         {{- end }}
-        {{- if .Values.secrets }}
-        {{- include "parvi.secretVolume" . | nindent 8 }}
+        {{- with include "parvi.volumes" . }}
+        {{- trim . | nindent 8 }}
         {{- end }}
         {{- with .Values.backup.volume }}
         - name: backup

@@ -33,6 +33,14 @@ spec:
     - from: {{- .Values.networkPolicy.clients | default (list (dict "podSelector" dict)) | toYaml | nindent 8 }}
       ports:
         - port: http
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: parvi-test
+              app.kubernetes.io/instance: {{ .Release.Name }}
+      ports:
+        - port: management
+        - port: http
     {{- with .Values.networkPolicy.management }}
     - from: {{- toYaml . | nindent 8 }}
       ports:

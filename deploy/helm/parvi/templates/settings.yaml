@@ -1,3 +1,4 @@
+{{- include "parvi.complete" . }}
 {{- include "parvi.check" . }}
 apiVersion: v1
 kind: ConfigMap

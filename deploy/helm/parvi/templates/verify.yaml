@@ -1,3 +1,4 @@
+{{- include "parvi.complete" . }}
 {{- if .Values.verify.enabled }}
 {{- $command := list "verify" "--entities" (ternary "/samples" "/entities" .Values.samples) }}
 {{- with .Values.verify.sample }}
@@ -14,6 +15,13 @@ metadata:
     helm.sh/hook: pre-upgrade
     # Keeps the last job and its log.
     helm.sh/hook-delete-policy: before-hook-creation
+  {{- if .Release.IsUpgrade }}
+  {{- with lookup "v1" "ConfigMap" .Release.Namespace .Release.Name }}
+  # Helm does not uninstall hooks, but Kubernetes deletes the job with its owner.
+  ownerReferences:
+    - {apiVersion: v1, kind: ConfigMap, name: {{ .metadata.name | quote }}, uid: {{ .metadata.uid | quote }}}
+  {{- end }}
+  {{- end }}
 spec:
   backoffLimit: 0
   template:

@@ -26,6 +26,9 @@ record RootFolder(Path folder) {
     static final String SAMPLES = "samples";
     static final String ENTITIES = "entities";
 
+    private static final String COMMAND = "usr/local/bin/parvi";
+    private static final String COMMAND_OPTIONS = "opt/parvi/command.options";
+    private static final String SHEBANG = "dev.parvi.runtime.command.Shebang";
     private static final String SQLITE = "libsqlitejdbc.so";
     private static final Pattern LIBRARY = Pattern.compile("(/\\S+) \\(0x");
     /** The folders that a node with any user id can write to. */
@@ -71,6 +74,13 @@ record RootFolder(Path folder) {
         for (var name : List.of("LICENSE", "bom.json"))
             copy(distribution.folder().resolve(name), "opt/parvi/" + name);
         write(OPTIONS, options("/"));
+        // The command shares the memory of its container with a node, and its output may be an export.
+        write(
+                COMMAND_OPTIONS,
+                options("/") + "-XX:MaxRAMPercentage=20\n-Xlog:disable\n-Xlog:all=warning:stderr\n-XX:AOTCache=/"
+                        + CACHE + "\n" + SHEBANG + "\n");
+        write(COMMAND, "#!/" + JAVA + "/bin/java @/" + COMMAND_OPTIONS + "\n");
+        Files.setPosixFilePermissions(folder.resolve(COMMAND), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     void addEntities(List<Path> jars) throws IOException {

@@ -1,6 +1,7 @@
 package dev.parvi.monitoring;
 
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /**
@@ -33,8 +34,18 @@ public record Dashboard(String name, String title, List<Panel> panels) {
      * @param legend the name of each curve, with labels in double braces
      */
     public record Query(String expression, String legend) {
+        private static final String SELECTOR =
+                Matcher.quoteReplacement("namespace=~\"$namespace\",service=~\"$service\"");
+
         static Query of(String expression, String legend) {
             return new Query(expression, legend);
+        }
+
+        /** Returns the expression for the cluster that the variables of the dashboard select. */
+        String ofSelectedCluster() {
+            return expression
+                    .replaceAll("(parvi_\\w+)\\{", "$1{" + SELECTOR + ",")
+                    .replaceAll("(parvi_\\w++)(?!\\{)", "$1{" + SELECTOR + "}");
         }
 
         /** Returns the rate of a counter, summed by these labels. */

@@ -63,12 +63,23 @@ public final class Dashboards {
                         "Dispatcher delay",
                         "s",
                         "Time that a new task waits for a thread. High if code blocks or the CPU is saturated.",
-                        Query.quantile(0.99, "parvi_dispatcher_delay_seconds", "", "instance", "p99 {{instance}}")));
+                        Query.quantile(0.99, "parvi_dispatcher_delay_seconds", "", "instance", "p99 {{instance}}")),
+                Panel.of(
+                        "Certificates",
+                        "s",
+                        "Time until they expire. No curve without TLS.",
+                        Query.of("min by (file) (parvi_certificate_expiry_timestamp_seconds) - time()", "{{file}}")));
     }
 
     private static Dashboard entities() {
         return Dashboard.of(
-                "parvi-entities", "Parvi: entities", requests(), liveEntities(), stoppedEntities(), consumers());
+                "parvi-entities",
+                "Parvi: entities",
+                requests(),
+                liveEntities(),
+                stoppedEntities(),
+                consumers(),
+                kafka());
     }
 
     private static List<Panel> requests() {
@@ -147,7 +158,27 @@ public final class Dashboards {
                         "Entities held back",
                         "short",
                         "Their events wait because one of them failed.",
-                        Query.of("sum by (consumer) (parvi_consumer_held)", "{{consumer}}")));
+                        Query.of("sum by (consumer) (parvi_consumer_held)", "{{consumer}}")),
+                Panel.of(
+                        "Lateness of scheduled commands",
+                        "s",
+                        "From the time of a command until it is sent.",
+                        Query.quantile(
+                                0.9, "parvi_consumer_timer_lateness_seconds", "", "consumer", "p90 {{consumer}}")));
+    }
+
+    private static List<Panel> kafka() {
+        return List.of(
+                Panel.of(
+                        "Records from Kafka",
+                        "ops",
+                        "dead-letter: the record has had no effect.",
+                        Query.rate("parvi_kafka_records_total", "topic, outcome", "{{topic}} {{outcome}}")),
+                Panel.of(
+                        "Waiting records",
+                        "short",
+                        "Records of Kafka that have not become commands yet.",
+                        Query.of("max by (topic) (parvi_kafka_lag)", "{{topic}}")));
     }
 
     private static Dashboard store() {

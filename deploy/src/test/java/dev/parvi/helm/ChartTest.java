@@ -83,9 +83,11 @@ class ChartTest {
     }
 
     @Test
-    void only_nodes_can_reach_the_cluster_and_management_ports() throws IOException {
+    void only_nodes_and_the_test_can_reach_more_than_the_client_port() throws IOException {
         var rules = only("NetworkPolicy", "small").at("/spec/ingress");
-        assertThat(rules).hasSize(2);
+        assertThat(rules).hasSize(3);
+        assertThat(rules.get(2).get("from").toString()).contains("parvi-test");
+        assertThat(ports(rules.get(2))).containsExactly("management", "http");
         assertThat(ports(rules.get(0))).containsExactly("remote", "management", "http");
         assertThat(rules.get(0)
                         .at("/from/0/podSelector/matchLabels/app.kubernetes.io~1instance")
@@ -221,6 +223,116 @@ class ChartTest {
         assertThat(chart.rendered("production", Map.of())).doesNotContain("parvi-verify");
         assertThatThrownBy(() -> CHART.rendered("dev", Map.of("verify.enabled", true)))
                 .hasMessageContaining("verify.enabled needs store.url");
+    }
+
+    @Test
+    void nodes_and_jobs_get_the_files_variables_and_placement_of_the_manual() throws IOException {
+        var values = Map.of(
+                "files.postgres", "parvi-postgres",
+                "files.vault.csi.driver", "secrets-store.csi.k8s.io",
+                "env.PRICE", "$(HOME)",
+                "env.KAFKA_LOGIN.name", "kafka",
+                "env.KAFKA_LOGIN.key", "jaas",
+                "priorityClassName", "high",
+                "affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0].key",
+                        "a",
+                "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey", "zone");
+        for (var kind : List.of("StatefulSet", "Job")) {
+            var object = only(kind, "production", values);
+            assertThat(ApiObjects.unknownFields(object)).isEmpty();
+            var pod = object.at("/spec/template/spec");
+            assertThat(pod.get("volumes").toString())
+                    .contains("{\"secretName\":\"parvi-postgres\"}", "\"csi\":{\"driver");
+            assertThat(pod.at("/containers/0/volumeMounts").toString()).contains("/secrets/postgres", "/secrets/vault");
+            assertThat(pod.at("/containers/0/env").toString())
+                    .contains(
+                            "{\"name\":\"kafka\",\"key\":\"jaas\"}",
+                            "\"$$(HOME)\"",
+                            "PARVI_PERSISTENCE_CASSANDRA_USER");
+            assertThat(pod.get("priorityClassName").textValue()).isEqualTo("high");
+            assertThat(pod.get("serviceAccountName").textValue()).isEqualTo("parvi");
+            assertThat(pod.get("affinity")).hasSize(kind.equals("Job") ? 1 : 2);
+        }
+    }
+
+    @Test
+    void nodes_get_the_version_of_their_image_and_the_connector_of_their_settings() throws IOException {
+        var values = Map.of("image.tag", "v7", "settings.parvi\\.kafka\\.servers", "kafka:9093");
+        assertThat(only("StatefulSet", "small", values)
+                        .at("/spec/template/spec/containers/0/env")
+                        .toString())
+                .contains("\"PARVI_SERVICE_VERSION\",\"value\":\"v7\"", "\"PARVI_CONNECTORS\",\"value\":\"kafka\"");
+        assertThat(CHART.rendered("small", Map.of())).doesNotContain("PARVI_SERVICE_VERSION", "PARVI_CONNECTORS");
+    }
+
+    @Test
+    void the_values_of_an_earlier_release_are_enough(@TempDir Path folder) throws IOException {
+        var newer =
+                "backup|serviceAccount|verify|signIn|secrets|files|env|ingress|route|test|affinity|priorityClassName";
+        var chart = copy(folder, "kubeVersion: .*", "");
+        var values = folder.resolve("parvi").resolve("values.yaml");
+        Files.writeString(values, Files.readString(values).replaceAll("(?m)^(" + newer + "):.*\n( .*\n)*", ""));
+        assertThat(values).content().doesNotContain("ingress:");
+        assertThat(chart.rendered("small", Map.of())).isEqualTo(CHART.rendered("small", Map.of()));
+        assertThat(chart.notes(Map.of("verify.enabled", true))).contains("3 nodes");
+    }
+
+    @Test
+    void an_ingress_and_a_route_lead_to_the_client_port() throws IOException {
+        var values = Map.of(
+                "ingress.enabled", true,
+                "ingress.host", "*.example.org",
+                "ingress.tlsSecret", "public",
+                "route.enabled", true,
+                "route.parentRefs[0].name", "gateway");
+        var ingress = only("Ingress", "production", values);
+        assertThat(ApiObjects.unknownFields(ingress)).isEmpty();
+        assertThat(ingress.at("/spec/tls/0/hosts/0")).isEqualTo(ingress.at("/spec/rules/0/host"));
+        assertThat(ingress.at("/spec/rules/0/http/paths/0/backend/service"))
+                .hasToString("{\"name\":\"parvi\",\"port\":{\"name\":\"http\"}}");
+        assertThat(only("HTTPRoute", "production", values).at("/spec/rules/0/backendRefs"))
+                .hasToString("[{\"name\":\"parvi\",\"port\":8080}]");
+        assertThatThrownBy(() -> CHART.rendered("production", Map.of("ingress.enabled", true)))
+                .hasMessageContaining("ingress.host is empty");
+    }
+
+    @Test
+    void the_test_has_the_certificates_and_the_token_for_both_ports(@TempDir Path folder) throws IOException {
+        var values = Map.of(
+                "tls.clients",
+                "public",
+                "tls.management",
+                "private",
+                "test.token.name",
+                "test",
+                "test.token.key",
+                "token");
+        var pod = ApiObjects.in(copy(folder, "helm.sh/hook: test", "").rendered("small", values)).stream()
+                .filter(object -> object.get("kind").textValue().equals("Pod"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(ApiObjects.unknownFields(pod)).isEmpty();
+        assertThat(pod.at("/spec/containers/0/args"))
+                .map(JsonNode::textValue)
+                .containsExactly(
+                        "check", "--node=https://parvi-management:9080", "--clients=https://parvi:8080", "--nodes=3");
+        assertThat(pod.at("/spec/containers/0/env").findValuesAsText("name"))
+                .contains("PARVI_TOKEN", "PARVI_HTTP_TLS_FOLDER", "PARVI_NODE_MANAGEMENT_TLS_FOLDER");
+        assertThat(pod.at("/spec/volumes").findValuesAsText("secretName")).containsExactly("public", "private");
+    }
+
+    @Test
+    void the_alerts_of_a_release_select_only_its_nodes() throws IOException {
+        var rules =
+                only("PrometheusRule", "small", Map.of("prometheusRule.enabled", true, "serviceMonitor.enabled", true));
+        var own = "namespace=\"default\",service=\"parvi-management\"";
+        var plain = ApiObjects.in(Files.readString(Path.of("monitoring", "alerts.yaml")))
+                .get(0);
+        assertThat(rules.findValuesAsText("expr"))
+                .allSatisfy(query ->
+                        assertThat(query).doesNotContainPattern("(parvi_\\w++|\\bup(?=\\{))(?!\\{" + own + ")"))
+                .map(query -> query.replace("{" + own + "}", "").replace(own + ",", ""))
+                .isEqualTo(plain.findValuesAsText("expr"));
     }
 
     /** Returns a copy of the chart with a replacement in all files. */
@@ -504,6 +616,10 @@ class ChartTest {
         "ports.http, 9080, ports",
         "service.type, LoadBalancer, networkPolicy.clients is empty",
         "service.type, Cluster, type",
+        "ingress.enabled, true, networkPolicy.clients is empty",
+        "route.enabled, true, networkPolicy.clients is empty",
+        "files.tokens, mine, tokens",
+        "env.PARVI_NODE_HOST, a, PARVI_NODE_HOST",
         "discovery, kubernetes, discovery",
         "signIn.issuer, https://id.example.org, signIn.audience is empty"
     })

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs containers with Podman, which needs no daemon. Skips the test if this machine cannot run them. */
 final class Containers {
@@ -98,6 +99,12 @@ final class Containers {
     }
 
     record Node(String id, String url, String managementUrl) implements AutoCloseable {
+        /** Runs a program in the container, and returns its output. */
+        String exec(String... command) {
+            return podman(
+                    Stream.concat(Stream.of("exec", id), Stream.of(command)).toList());
+        }
+
         /** Sends SIGTERM, as Kubernetes does, and returns the exit code. */
         int stop() {
             podman(List.of("stop", "--time=90", id));

@@ -20,9 +20,13 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 final class ImageIT {
     private static final Path CHECKOUT = Path.of("..");
-    /** The Dockerfile that {@code parvi new} creates. */
-    private static final Path DOCKERFILE =
-            CHECKOUT.resolve("runtime/command/src/main/resources/dev/parvi/runtime/command/project/Dockerfile");
+    /** The Dockerfile that {@code parvi new} of earlier releases has created. */
+    private static final String DOCKERFILE = """
+            ARG PARVI
+            FROM ${PARVI}
+            COPY target/lib/ /entities/lib/
+            COPY target/*.jar /entities/
+            """;
 
     private static final Path IMAGE = Path.of("target", "tested", "parvi.tar");
     private static final long SIZE_MAX = 160L << 20;
@@ -60,6 +64,8 @@ final class ImageIT {
                     .isEqualTo(200);
             assertThat(Containers.run(NAME, "", "dev", "load", node.url(), "--seconds=2"))
                     .contains("lost       0");
+            assertThat(node.exec("parvi", "check", "--node", node.managementUrl()))
+                    .contains("No problems found.");
             assertThat(node.stop()).isZero();
         }
     }
@@ -87,8 +93,7 @@ final class ImageIT {
                     Files.write(libraries.resolve(library.getFileName()), Files.readAllBytes(library));
             }
         }
-        var dockerfile = Files.writeString(
-                folder.resolve("Dockerfile"), Files.readString(DOCKERFILE).replace("@jars@", "target"));
+        var dockerfile = Files.writeString(folder.resolve("Dockerfile"), DOCKERFILE);
         Containers.build(ORDERS, dockerfile, folder, "PARVI=" + NAME);
         try (var node = Containers.start(ORDERS, "run", "--port=0", "--management-port=0", "--entities=/entities")) {
             assertThat(send(HttpRequest.newBuilder(URI.create(node.url() + "/account/alice")))

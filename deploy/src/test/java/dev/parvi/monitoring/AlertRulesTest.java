@@ -33,6 +33,10 @@ class AlertRulesTest {
 
         assertThat(alerts).hasSizeGreaterThan(10).doesNotHaveDuplicates();
         assertThat(names(FIRED, TESTS).stream().distinct()).containsExactlyElementsOf(alerts);
+        assertThat(Files.readString(TESTS).split("- name: a healthy cluster\n", -1)[1])
+                .contains(alerts.stream()
+                        .map(alert -> "alertname: " + alert + "\n")
+                        .toList());
         assertThat(alerts).allSatisfy(alert -> {
             assertThat(headings).contains("## " + alert);
             assertThat(Files.readString(RULES))

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class PrometheusIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration SOON = Duration.ofSeconds(90);
+    /** The metrics of features that these nodes do not use. */
+    private static final Pattern UNUSED = Pattern.compile("parvi_(backup|standby|kafka|certificate|consumer_timer)_");
+
     private static final int CLIENTS_COMMANDS = 300;
 
     @TempDir
@@ -93,13 +97,19 @@ final class PrometheusIT {
         for (var dashboard : Dashboards.all())
             for (var panel : dashboard.panels())
                 for (var query : panel.queries())
-                    if (!hasData(url, query.expression().replace(Dashboards.WINDOW, "[30s]")))
+                    if (!hasData(url, asGrafana(query))
+                            && !UNUSED.matcher(query.expression()).find())
                         empty.add(panel.title() + ": " + query.expression());
         return empty;
     }
 
+    private static String asGrafana(Dashboard.Query query) {
+        return query.ofSelectedCluster().replace(Dashboards.WINDOW, "[30s]").replaceAll("\\$(namespace|service)", ".*");
+    }
+
     private static boolean hasData(String url, String query) throws IOException {
         var answer = get(url, "/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
+        assertThat(answer.get("status").asText()).as(query + ": " + answer).isEqualTo("success");
         for (var series : answer.at("/data/result"))
             if (!series.at("/value/1").asText().equals("NaN")) return true;
         return false;

@@ -93,6 +93,27 @@ class DistributionIT {
                 .doesNotContain("/account/{id}");
     }
 
+    @Test
+    void a_bundle_has_a_working_command_and_what_the_containers_of_a_project_mount() throws IOException {
+        var project = folder.resolve("home/shop");
+        assertThat(printed("bundle")).contains("has no pom.xml");
+        printed("new", "shop");
+        assertThat(printed("bundle", "--project=shop")).contains("is in shop/target/parvi-runtime");
+        var outdated = Files.createFile(project.resolve("target/parvi-runtime/lib/outdated.jar"));
+        printed("bundle", "--project=shop");
+
+        assertThat(outdated).doesNotExist();
+        var used = Files.readString(project.resolve("compose.yaml")) + Files.readString(project.resolve("Dockerfile"));
+        assertThat(Pattern.compile("target/parvi-runtime[\\w/.]*").matcher(used).results())
+                .hasSize(3)
+                .allSatisfy(path -> assertThat(project.resolve(path.group())).exists());
+        assertThat(project.resolve("target/parvi-runtime/helm/dashboards/parvi-entities.json"))
+                .isRegularFile();
+        assertThat(Shell.run(folder, LIMIT, project + "/target/parvi-runtime/bin/parvi", "--version")
+                        .output())
+                .isEqualTo(printed("--version"));
+    }
+
     private static String printed(String... arguments) {
         var command = command(arguments);
         return Shell.run(folder.resolve("home"), LIMIT, command.command().toArray(String[]::new))

@@ -50,7 +50,8 @@ public record ProjectTemplate(String name, String javaPackage, Tool tool, Langua
     /** Returns the name of the template of each file. */
     private Map<String, String> templates() {
         var files = new TreeMap<String, String>();
-        for (var file : List.of("README.md", "Dockerfile", "buf.yaml")) files.put(file, file);
+        for (var file : List.of("README.md", "Dockerfile", "compose.yaml", "buf.yaml")) files.put(file, file);
+        files.put(".dockerignore", "dockerignore");
         if (tool == Tool.GRADLE) {
             for (var file : List.of("build.gradle.kts", "settings.gradle.kts")) files.put(file, "gradle/" + file);
             files.put(".gitignore", "gradle/gitignore");
@@ -100,6 +101,7 @@ public record ProjectTemplate(String name, String javaPackage, Tool tool, Langua
         values.put("extension", extension());
         values.put("test-command", testCommand());
         values.put("package-command", isGradle ? "gradle assemble" : "mvn package");
+        values.put("build", isGradle ? "build" : "target");
         values.put("jars", isGradle ? "build/libs" : "target");
         return values;
     }

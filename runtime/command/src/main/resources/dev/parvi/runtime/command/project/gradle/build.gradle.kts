@@ -4,6 +4,7 @@ plugins {
 }
 
 group = "@package@"
+version = "1.0-SNAPSHOT"
 
 val parviVersion = "@version@"
 val parviTools = "dev.parvi:parvi-protobuf:$parviVersion:all@jar"
@@ -62,5 +63,9 @@ val parviLibraries = tasks.register<Sync>("parviLibraries") {
     eachFile { name = listOfNotNull(groups.get()[file], name).joinToString(".") }
 }
 tasks.assemble { dependsOn(parviLibraries) }
-// Without the version, so that the jar replaces that of an earlier version.
-tasks.jar { archiveVersion = "" }
+tasks.jar {
+    // Without the version, so that the jar replaces that of an earlier version.
+    archiveVersion = ""
+    // Nodes report them in /status and in traces.
+    manifest.attributes("Implementation-Title" to project.name, "Implementation-Version" to project.version)
+}

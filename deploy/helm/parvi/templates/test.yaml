@@ -1,0 +1,52 @@
+{{- include "parvi.complete" . }}
+{{- $variables := dict }}
+{{- range $port, $variable := dict "clients" "PARVI_HTTP_TLS_FOLDER" "management" "PARVI_NODE_MANAGEMENT_TLS_FOLDER" }}
+{{- if get $.Values.tls $port }}
+{{- $_ := set $variables $variable (printf "/secrets/tls-%s" $port) }}
+{{- end }}
+{{- end }}
+{{- with .Values.test.token }}
+{{- $_ := set $variables "PARVI_TOKEN" . }}
+{{- end }}
+{{- $certificates := pick (include "parvi.mounts" . | fromJson) "tls-clients" "tls-management" }}
+# helm test: checks the cluster through its services, whatever its entities are. It sends no command.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ .Release.Name }}-test
+  labels:
+    app.kubernetes.io/name: parvi-test
+    app.kubernetes.io/instance: {{ .Release.Name }}
+  annotations:
+    helm.sh/hook: test
+    # Keeps the pod and its log after a failure.
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  {{- include "parvi.shortLivedPod" . | nindent 2 }}
+  restartPolicy: Never
+  containers:
+    - name: test
+      {{- include "parvi.image" . | nindent 6 }}
+      args:
+        - check
+        - --node={{ include "parvi.scheme" .Values.tls.management }}://{{ .Release.Name }}-management:{{ .Values.ports.management }}
+        - --clients={{ include "parvi.scheme" .Values.tls.clients }}://{{ .Release.Name }}:{{ .Values.ports.http }}
+        - --nodes={{ .Values.replicas }}
+      {{- with $variables }}
+      env: {{- include "parvi.variables" . | trim | nindent 8 }}
+      {{- end }}
+      resources:
+        requests: {cpu: 100m, memory: 256Mi}
+        limits: {memory: 256Mi}
+      securityContext: {{- include "parvi.containerSecurity" . | nindent 8 }}
+      volumeMounts:
+        - {name: tmp, mountPath: /tmp}
+        {{- range $name, $_ := $certificates }}
+        - {name: {{ $name }}, mountPath: /secrets/{{ $name }}, readOnly: true}
+        {{- end }}
+  volumes:
+    - {name: tmp, emptyDir: {}}
+    {{- range $name, $secret := $certificates }}
+    - name: {{ $name }}
+      secret: {secretName: {{ $secret | quote }}}
+    {{- end }}
