@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.http.tls.CertificateAuthority;
 import dev.parvi.http.tls.TlsFolder;
-import dev.parvi.tasks.BackgroundTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
@@ -32,7 +31,6 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,17 +55,6 @@ class TlsIT {
     @AfterEach
     void stop() {
         if (server != null) server.close();
-    }
-
-    @Test
-    void wrong_files_are_reported_without_a_connection() throws IOException {
-        start("off");
-        var certificate = Files.writeString(folder.resolve("server/tls.crt"), "");
-
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(BackgroundTask.failing())
-                        .anyMatch(task -> task.reason().contains(certificate.toString())));
     }
 
     private void start(String clientCertificates) {

@@ -88,10 +88,10 @@ final class Customers implements AutoCloseable {
     }
 
     /** Adds a client that only sets reminders, so that some are pending at any time. */
-    void keepRemindersPending() {
+    void keepRemindersPending(int seconds) {
         clients.add(threads.submit(() -> {
             while (!isStopped) {
-                send(reminder(numbers.incrementAndGet(), TIMER_SECONDS_MAX));
+                send(reminder(numbers.incrementAndGet(), seconds));
                 Thread.sleep(PAUSE_MILLIS);
             }
             return null;

@@ -65,7 +65,8 @@ class SwitchoverScenario {
             customers.alsoUse(newNodes.nodes());
             var early = customers.receipts().get(0);
 
-            customers.keepRemindersPending();
+            // A promotion waits longer for the feed of Cassandra, while the clients wait for the frozen node.
+            customers.keepRemindersPending(from == TestStore.CASSANDRA ? 60 : 12);
             var promotion = next.parvi("promote");
             awaitBegin(promotion, next);
             var frozen = oldNodes.process("B");

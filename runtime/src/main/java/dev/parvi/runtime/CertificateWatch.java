@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -25,9 +26,11 @@ final class CertificateWatch implements BackgroundTask.Work {
 
     private final List<TlsFolder> folders;
     private final Supplier<Instant> clock;
+    private final Consumer<Validity> onOverdue;
     private final Map<Validity, Instant> warned = new HashMap<>();
 
-    CertificateWatch(List<TlsFolder> folders, Supplier<Instant> clock) {
+    CertificateWatch(List<TlsFolder> folders, Supplier<Instant> clock, Consumer<Validity> onOverdue) {
+        this.onOverdue = onOverdue;
         this.folders = folders;
         this.clock = clock;
     }
@@ -40,7 +43,10 @@ final class CertificateWatch implements BackgroundTask.Work {
                 .flatMap(Optional::stream)
                 .toList();
         if (folders.isEmpty()) return;
-        var watch = new CertificateWatch(folders, Instant::now);
+        var watch = new CertificateWatch(
+                folders,
+                Instant::now,
+                due -> LOG.warn("{} expires at {}, and has not been renewed", due.file(), due.expiry()));
         termination.thenRun(PeriodicTask.every(CHECK_EVERY, "certificate-expiry", watch)::close);
     }
 
@@ -56,7 +62,7 @@ final class CertificateWatch implements BackgroundTask.Work {
         for (var validity : all) {
             CertificateMetrics.show(validity.file().toString(), validity.start(), validity.expiry());
             if (validity.includes(now) && validity.endsSoon(now) && warned.putIfAbsent(validity, now) == null)
-                LOG.warn("{} expires at {}, and has not been renewed", validity.file(), validity.expiry());
+                onOverdue.accept(validity);
         }
         var invalid = all.stream()
                 .filter(validity -> !validity.includes(now))

@@ -4,25 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import dev.parvi.http.tls.CertificateAuthority;
 import dev.parvi.http.tls.TlsFolder;
 import dev.parvi.http.tls.Validity;
+import dev.parvi.tasks.BackgroundTask;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 class CertificateWatchTest {
     private final CertificateAuthority authority = CertificateAuthority.create("test authority");
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    private final List<Validity> warned = new ArrayList<>();
 
     @Test
     void warns_each_hour_before_the_expiry_and_fails_after_it(@TempDir Path folder) {
@@ -30,26 +30,14 @@ class CertificateWatchTest {
         authority.issue(folder, "node", List.of(), List.of(), expiry);
         var now = new AtomicReference<>(expiry.minus(Duration.ofDays(15)));
         var tls = TlsFolder.open(folder);
-        var watch = new CertificateWatch(List.of(tls, tls), now::get);
-        // Another test may be starting the logging.
-        var logger =
-                (Logger) await().until(() -> LoggerFactory.getLogger(CertificateWatch.class), Logger.class::isInstance);
-        log.start();
-        logger.addAppender(log);
-        try {
+        var watch = new CertificateWatch(List.of(tls, tls), now::get, warned::add);
+        watch.run();
+        assertThat(warned).isEmpty();
+        for (var minutes : List.of(300, 290, 230)) {
+            now.set(expiry.minus(Duration.ofMinutes(minutes)));
             watch.run();
-            assertThat(log.list).isEmpty();
-            for (var minutes : List.of(300, 290, 230)) {
-                now.set(expiry.minus(Duration.ofMinutes(minutes)));
-                watch.run();
-            }
-            assertThat(log.list)
-                    .map(ILoggingEvent::getFormattedMessage)
-                    .hasSize(2)
-                    .containsOnly(folder.resolve("tls.crt") + " expires at " + expiry + ", and has not been renewed");
-        } finally {
-            logger.detachAppender(log);
         }
+        assertThat(warned).map(Validity::expiry).containsExactly(expiry, expiry);
         assertThat(tls.validities())
                 .map(Validity::file)
                 .containsExactly(folder.resolve("tls.crt"), folder.resolve("ca.crt"));
@@ -58,6 +46,18 @@ class CertificateWatchTest {
         assertThatThrownBy(watch::run)
                 .hasMessageContaining("tls.crt is valid only from")
                 .hasMessageEndingWith("until " + expiry);
+    }
+
+    @Test
+    void wrong_files_are_reported_without_a_connection(@TempDir Path folder) throws IOException {
+        authority.issue(folder, "node", List.of(), List.of());
+        var watch = new CertificateWatch(List.of(TlsFolder.open(folder)), Instant::now, warned::add);
+        var certificate = Files.writeString(folder.resolve("tls.crt"), "");
+
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            watch.run();
+            assertThat(BackgroundTask.failing()).anyMatch(task -> task.reason().contains(certificate.toString()));
+        });
     }
 
     @Test

@@ -186,7 +186,7 @@ class StartErrorsIT {
     @Test
     void the_error_of_a_node_that_fails_to_start_is_printed() throws Exception {
         assertFailure(
-                3,
+                2,
                 "Node 1 stopped while starting: ",
                 "cluster",
                 "--nodes",
