@@ -184,7 +184,7 @@ class TerraformTest {
         assertThat(nodes)
                 .contains("cassandra://%s-%s-service:9042/"
                         .formatted(cluster, ring.at("/metadata/name").textValue()))
-                .contains("name: " + cluster + "-superuser");
+                .contains("name: \"" + cluster + "-superuser\"");
     }
 
     private JsonNode applied(String arguments) throws IOException {

@@ -45,13 +45,14 @@ final class DependencyRules {
             Map.entry("sharding", Set.of("tasks", "metrics", "traces", "protobuf", "entity")),
             Map.entry("http", Set.of("tasks", "metrics", "traces", "transcoding", "protobuf", "entity")),
             Map.entry("client", Set.of("transcoding", "protobuf")),
-            Map.entry("kafka", Set.of("tasks", "metrics", "protobuf", "entity", "http", "runtime")),
+            Map.entry("kafka", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "http", "runtime")),
             Map.entry("servers", Set.of()),
             Map.entry(
                     "runtime",
                     Set.of(
                             "tasks",
                             "metrics",
+                            "otlp",
                             "traces",
                             "protobuf",
                             "entity",
