@@ -126,7 +126,7 @@ final class CountsScenario {
             // A node also asks for the location of a shard, once.
             assertThat(cold.sent() / COMMANDS).isBetween(0.5, 4.5);
             assertThat(warm.sent() / COMMANDS).isBetween(0.5, 2.5);
-            assertThat(cold.statements / COMMANDS).isBetween(4.0, 14.0);
+            assertThat(cold.statements / COMMANDS).isBetween(4.0, 10.0);
             assertThat(warm.statements / COMMANDS).isBetween(1.0, 3.0);
 
             join(cluster);

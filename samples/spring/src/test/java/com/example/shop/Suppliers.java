@@ -40,9 +40,6 @@ final class Suppliers {
     void deliver(ShopProcess shop, int supplier) throws IOException, InterruptedException {
         var number = acknowledged(supplier) + 1;
         var response = shop.post("/items/item-" + supplier + "/deliveries", "d" + number, "{\"quantity\": 1}");
-        // While it closes its connections, Tomcat may refuse a request with a page of its own.
-        if (response.statusCode() == 400 && response.body().startsWith("<!doctype html>"))
-            throw new IOException("the request has not reached the application");
         if (!response.body().equals("{\"quantity\":\"" + number + "\"}"))
             throw new AssertionError("delivery " + number + " got " + response.statusCode() + " " + response.body());
         acknowledged.set(supplier, number);
