@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +45,10 @@ public final class Timelines {
     private final DeliveryStore store;
     private final StoredCommands commands;
     private final Positions positions;
+    private final LongSupplier nanos;
 
-    public Timelines(List<EventConsumer<?>> consumers, EventStore store) {
+    public Timelines(List<EventConsumer<?>> consumers, EventStore store, LongSupplier nanos) {
+        this.nanos = nanos;
         this.consumers =
                 consumers.stream().filter(each -> !(each instanceof Purger)).toList();
         this.store = new StoreAdapter(store);
@@ -71,7 +74,7 @@ public final class Timelines {
     private record Found(long millis, int number, TimelineEntry entry, Logs.@Nullable Entry event) {}
 
     private final class Search {
-        private final long endNanos = System.nanoTime() + TIME_MAX.toNanos();
+        private final long endNanos = nanos.getAsLong() + TIME_MAX.toNanos();
         private final Timeline.Builder timeline = Timeline.newBuilder();
         private final Queue<Found> waiting =
                 new PriorityQueue<>(Comparator.comparingLong(Found::millis).thenComparingInt(Found::number));
@@ -100,7 +103,7 @@ public final class Timelines {
         }
 
         private boolean isCut(boolean isFull) {
-            var isCut = isFull || System.nanoTime() - endNanos > 0;
+            var isCut = isFull || nanos.getAsLong() - endNanos > 0;
             if (isCut) timeline.setMore(true);
             return isCut;
         }

@@ -22,7 +22,7 @@ public final class ProcessRoutes {
     public ProcessRoutes(NodeComponents node, List<EventConsumer<?>> consumers, Supplier<Topics> topics) {
         this.types = node.shownTypes();
         this.consumers = consumers.stream().map(EventConsumer::name).toList();
-        this.timelines = new Timelines(consumers, node.store());
+        this.timelines = new Timelines(consumers, node.store(), System::nanoTime);
         this.timetable = new Timetable(consumers, node.store());
         this.topics = topics;
     }

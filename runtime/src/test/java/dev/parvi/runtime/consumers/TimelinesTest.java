@@ -10,13 +10,14 @@ import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.TimelineEntry;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TimelinesTest {
     private final EventStore store = EventStore.open(
             ConfigFactory.parseString("parvi.persistence.store = \"memory:\"").withFallback(ConfigFactory.load()));
-    private final Timelines timelines = new Timelines(List.of(), store);
+    private final Timelines timelines = new Timelines(List.of(), store, () -> 0);
 
     @AfterEach
     void close() {
@@ -48,6 +49,19 @@ class TimelinesTest {
         assertThat(timelines.of("item/i", 3).orElseThrow().getEntriesList())
                 .map(entry -> entry.getEntity() + entry.getRevision() + " " + entry.getCauseEntity())
                 .containsExactly("order/o1 ", "item/i2 order/o", "item/i3 order/o", "item/i4 order/o");
+    }
+
+    @Test
+    void a_search_that_takes_too_long_ends_with_the_event_in_question() {
+        append("order/o", 0, event(1, Origin.CLIENT));
+        append("item/i", 0, event(2, Origin.ofEvent("stock", 1, "order/o")));
+        var nanos = new AtomicLong();
+        var slow = new Timelines(List.of(), store, () -> nanos.addAndGet(6_000_000_000L));
+
+        var timeline = slow.of("item/i", 0).orElseThrow();
+
+        assertThat(timeline.getMore()).isTrue();
+        assertThat(timeline.getEntriesList()).map(TimelineEntry::getEntity).containsExactly("item/i");
     }
 
     @Test
