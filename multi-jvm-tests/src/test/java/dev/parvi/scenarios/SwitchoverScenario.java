@@ -65,8 +65,9 @@ class SwitchoverScenario {
             customers.alsoUse(newNodes.nodes());
             var early = customers.receipts().get(0);
 
-            // A promotion waits longer for the feed of Cassandra, while the clients wait for the frozen node.
-            customers.keepRemindersPending(from == TestStore.CASSANDRA ? 60 : 12);
+            // The reminders must outlast the promotion, while the clients wait for the frozen node. It waits
+            // longer for the feed of Cassandra.
+            customers.keepRemindersPending(from == TestStore.CASSANDRA ? 60 : 30);
             var promotion = next.parvi("promote");
             awaitBegin(promotion, next);
             var frozen = oldNodes.process("B");
