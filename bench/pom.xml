@@ -43,6 +43,25 @@
         </configuration>
       </plugin>
       <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <configuration>
+          <jvmMavenPlugins>
+            <jvmMavenPlugin>
+              <groupId>dev.parvi</groupId>
+              <artifactId>parvi-protobuf</artifactId>
+              <version>${project.version}</version>
+              <mainClass>dev.parvi.protobuf.EntityGenerator</mainClass>
+            </jvmMavenPlugin>
+          </jvmMavenPlugins>
+        </configuration>
+        <executions>
+          <execution>
+            <goals><goal>generate</goal></goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>de.thetaphi</groupId>
         <artifactId>forbiddenapis</artifactId>
         <configuration>

@@ -23,6 +23,7 @@
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-api</artifactId></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-cassandra_${scala.binary}</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-server-mock</artifactId><scope>test</scope></dependency>
@@ -54,10 +55,17 @@
               <artifactId>parvi-protobuf</artifactId>
               <version>${project.version}</version>
               <mainClass>dev.parvi.protobuf.EntityGenerator</mainClass>
+              <options>entity,consumer</options>
             </jvmMavenPlugin>
           </jvmMavenPlugins>
         </configuration>
         <executions>
+          <execution>
+            <id>pockets</id>
+            <goals>
+              <goal>generate-test</goal>
+            </goals>
+          </execution>
           <execution>
             <id>release-1</id>
             <goals>

@@ -446,6 +446,22 @@ tests:
               summary: 'The standby is behind'
               description: 'Its last cut is more than a minute old. A forced promotion would lose the later commands.'
               runbook: docs/runbook.md#parvistandbybehind
+  - name: ParviRetentionBehind
+    interval: 1m
+    input_series:
+      - series: 'parvi_retention_delay_seconds{instance="a",type="car"}'
+        values: '21601+60x20'
+    alert_rule_test:
+      - alertname: ParviRetentionBehind
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              type: car
+            exp_annotations:
+              summary: 'Old data of car is not removed'
+              description: 'No pass has removed all of it for six hours. The store grows, and keeps data for longer than its type says.'
+              runbook: docs/runbook.md#parviretentionbehind
   - name: ParviOverloaded
     interval: 1m
     input_series:
@@ -590,6 +606,8 @@ tests:
         values: '2x60'
       - series: 'parvi_standby_age_seconds{instance="c"}'
         values: '2x60'
+      - series: 'parvi_retention_delay_seconds{instance="a",type="car"}'
+        values: '0+60x60'
       - series: 'parvi_http_refusals_total{reason="overloaded",instance="a"}'
         values: '0x60'
       - series: 'parvi_dispatcher_delay_seconds_bucket{instance="a",le="0.5"}'
@@ -649,6 +667,8 @@ tests:
       - alertname: ParviBackupBehind
         eval_time: 50m
       - alertname: ParviStandbyBehind
+        eval_time: 50m
+      - alertname: ParviRetentionBehind
         eval_time: 50m
       - alertname: ParviOverloaded
         eval_time: 50m

@@ -201,6 +201,15 @@ groups:
           summary: 'The standby is behind'
           description: 'Its last cut is more than a minute old. A forced promotion would lose the later commands.'
           runbook: docs/runbook.md#parvistandbybehind
+      - alert: ParviRetentionBehind
+        expr: 'max by (job, namespace, service, type) (parvi_retention_delay_seconds) > 6 * 3600'
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Old data of {{ $labels.type }} is not removed'
+          description: 'No pass has removed all of it for six hours. The store grows, and keeps data for longer than its type says.'
+          runbook: docs/runbook.md#parviretentionbehind
       - alert: ParviOverloaded
         expr: 'sum by (job, namespace, service, instance) (rate(parvi_http_refusals_total{reason="overloaded"}[5m])) > 1'
         for: 5m

@@ -35,6 +35,7 @@ import picocli.CommandLine.Option;
             AgentBench.class,
             SecurityBench.class,
             GrowthBench.class,
+            RetentionBench.class,
             BackupBench.class,
             ClusterBench.class,
             PeersBench.class

@@ -1,6 +1,8 @@
 package dev.parvi.bench;
 
+import com.google.protobuf.util.JsonFormat;
 import dev.parvi.bench.peers.Processes;
+import dev.parvi.protobuf.TypeStorage;
 import dev.parvi.testkit.ProcessNode;
 import dev.parvi.testkit.ProcessNode.Jvm;
 import dev.parvi.testkit.TestNode;
@@ -88,6 +90,18 @@ final class MeasuredNode implements AutoCloseable {
         } catch (IOException failure) {
             throw new UncheckedIOException("/status failed", failure);
         }
+    }
+
+    /** Counts what the store has of a type. */
+    TypeStorage storageOf(String type) throws IOException {
+        var size = TypeStorage.newBuilder();
+        JsonFormat.parser()
+                .merge(
+                        TestNode.send("GET", node.managementUrl() + "/retention/" + type, "")
+                                .body(),
+                        size);
+        if (!size.getNext().isEmpty()) System.err.println("only a part of " + type + " was counted");
+        return size.build();
     }
 
     /** Returns the metrics in Prometheus format. */

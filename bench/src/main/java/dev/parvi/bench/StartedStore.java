@@ -13,20 +13,28 @@ import org.jspecify.annotations.Nullable;
  * A store for a node that is measured, with its server if the benchmark has started one.
  *
  * @param transactions counts those of the server so far; null if it is not a PostgreSQL server of the benchmark
+ * @param bytes returns the size of such a database
  */
 record StartedStore(
-        List<String> settings, Runnable end, @Nullable LongSupplier transactions) implements AutoCloseable {
+        List<String> settings,
+        Runnable end,
+        @Nullable LongSupplier transactions,
+        @Nullable LongSupplier bytes) implements AutoCloseable {
     /**
      * @param name {@code postgres} or {@code cassandra} for a new server, a URL, or null for the store of the node itself
      */
     static StartedStore of(@Nullable String name, Path folder) {
-        if (name == null) return new StartedStore(List.of(), () -> {}, null);
+        if (name == null) return new StartedStore(List.of(), () -> {}, null, null);
         return switch (name) {
             case "postgres" -> {
                 var server = PostgresServer.startNew();
                 var password = "parvi.persistence.postgres.password-file=" + server.passwordFile();
                 var store = migrated(server.url(), server::close, password);
-                yield new StartedStore(store.settings(), store.end(), () -> transactions(server));
+                yield new StartedStore(
+                        store.settings(),
+                        store.end(),
+                        () -> ask(server, "SELECT sum(xact_commit + xact_rollback) FROM pg_stat_database"),
+                        () -> ask(server, "SELECT pg_database_size(current_database())"));
             }
             case "cassandra" -> {
                 var servers = CassandraServers.start(1, folder.resolve("cassandra"), System.out::println);
@@ -41,13 +49,13 @@ record StartedStore(
         var settings = new ArrayList<>(List.of(others));
         settings.add("parvi.persistence.store=" + url);
         settings.add("parvi.persistence.auto-migrate=on");
-        return new StartedStore(settings, end, null);
+        return new StartedStore(settings, end, null, null);
     }
 
-    private static long transactions(PostgresServer server) {
+    private static long ask(PostgresServer server, String query) {
         try (var connection = server.connect();
                 var statement = connection.createStatement();
-                var rows = statement.executeQuery("SELECT sum(xact_commit + xact_rollback) FROM pg_stat_database")) {
+                var rows = statement.executeQuery(query)) {
             if (!rows.next()) throw new IllegalStateException("PostgreSQL has no statistics");
             return rows.getLong(1);
         } catch (SQLException failure) {

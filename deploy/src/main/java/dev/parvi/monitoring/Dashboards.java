@@ -236,7 +236,12 @@ public final class Dashboards {
                         "s",
                         "Commands of this time are not copied yet. Expect a few seconds, and no curve without a backup or a standby.",
                         Query.of("max(parvi_backup_age_seconds)", "backup"),
-                        Query.of("max(parvi_standby_age_seconds)", "standby")));
+                        Query.of("max(parvi_standby_age_seconds)", "standby")),
+                Panel.of(
+                        "Delay of retention",
+                        "s",
+                        "Time since all old data of a type was removed. Expect up to two hours, and no curve without retention.",
+                        Query.of("max by (type) (parvi_retention_delay_seconds)", "{{type}}")));
     }
 
     private static Dashboard edge() {

@@ -7,7 +7,10 @@ import com.google.protobuf.Message;
 import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Generations;
+import dev.parvi.protobuf.CheckpointSummary;
+import dev.parvi.protobuf.EventCheckpoint;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.protobuf.Tombstone;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A deletion is a command whose only event, the tombstone, is the last event of the entity. All later commands and queries are rejected
  * as {@link Rejection.Code#DELETED}. Events before a tombstone may be missing.
  *
+ * <p>In a type with retention, some events contain the state after them, as a <i>checkpoint</i>. Replay always takes the state from there, so
+ * it does not matter whether the events before one are still stored.
+ *
  * <p>Commands, outcomes and the entity's code have {@linkplain Generations shown} revisions. All others here are places in the store.
  */
 public final class CommandPipeline<S extends Message, E extends Message> {
@@ -42,10 +49,14 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     private Version<S, E> version;
     private long storeGeneration;
 
+    /** Null unless the type has retention, or had it when the events were stored. */
+    private @Nullable Checkpoints checkpoints;
+
     private CommandPipeline(Entity<S, E> entity, String id, Limits limits) {
         this.entity = entity;
         this.type = entity.type();
         this.outcomes = new OutcomeWindow(limits);
+        if (type.retention().isDeclared()) checkpoints = new Checkpoints(CheckpointSummary.getDefaultInstance());
         this.version = new Version<>(entity, id, 0, type.initialState(), false, limits.replyBytesMax());
     }
 
@@ -73,6 +84,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         if (snapshot.getOutcomesForgotten())
             outcomes.restoreForgotten(snapshot.getForgottenKeysList(), snapshot.getRetriedKeysList());
         snapshot.getOutcomesList().forEach(outcomes::add);
+        if (snapshot.hasCheckpoints()) checkpoints = new Checkpoints(snapshot.getCheckpoints());
     }
 
     /** Returns whether the event deletes its entity. Earlier events are irrelevant then, even if they cannot be read. */
@@ -82,7 +94,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
     /**
      * Applies a stored event. Throws {@link Unreplayable} if it is not the next event, or if the entity's code fails to apply it. Events
-     * before a tombstone may be missing, because they are removed once it is stored.
+     * before a tombstone or a checkpoint may be missing.
      */
     public void replay(EventRecord event, long eventRevision) {
         if (isDeleted())
@@ -91,14 +103,36 @@ public final class CommandPipeline<S extends Message, E extends Message> {
             end(event, eventRevision);
             return;
         }
-        if (eventRevision != revision() + 1)
+        if (event.hasCheckpoint() ? eventRevision <= revision() : eventRevision != revision() + 1)
             throw new Unreplayable("event " + eventRevision + " follows event " + revision(), null);
+        var next =
+                event.hasCheckpoint() ? stateIn(event.getCheckpoint(), eventRevision) : applied(event, eventRevision);
+        version = version.next(next, eventRevision, event.getGeneration());
+        remember(event, eventRevision);
+    }
+
+    private S stateIn(EventCheckpoint checkpoint, long eventRevision) {
+        requireType(type.stateNames(), checkpoint.getType(), eventRevision);
+        return parse(type.initialState(), checkpoint.getState(), eventRevision);
+    }
+
+    private S applied(EventRecord event, long eventRevision) {
         requireType(type.eventNames(), event.getType(), eventRevision);
         var parsed = parse(type.event(), event.getPayload(), eventRevision);
         try (var ignored = ContextLoader.of(entity.getClass())) {
-            version = version.next(entity.apply(state(), parsed), eventRevision, event.getGeneration());
+            return entity.apply(state(), parsed);
         } catch (Throwable failure) {
             throw new Unreplayable("event " + eventRevision + " could not be applied: " + failure, failure);
+        }
+    }
+
+    /** Snapshots contain the outcomes in memory, and must not keep replies that are about to be removed. */
+    private void remember(EventRecord event, long eventRevision) {
+        if (checkpoints == null && event.hasCheckpoint())
+            checkpoints = new Checkpoints(CheckpointSummary.getDefaultInstance());
+        if (checkpoints != null) {
+            checkpoints.onEvent(event, eventRevision);
+            if (OwnEvents.forgets(event, eventRevision) || OwnEvents.isOwn(event)) outcomes.forgetAll();
         }
         if (event.hasOutcome()) outcomes.add(event.getOutcome());
     }
@@ -108,9 +142,11 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         var now = command.notBefore().isAfter(clock) ? command.notBefore() : clock;
         var known = inMemory(command);
         if (known != null) return new Decision.Answer(recall(command, known));
-        var early = version.earlyOutcome(command, now);
+        // A client creates an entity by expecting revision 0.
+        var early = version.earlyOutcome(command, isExpired() && command.expectedRevision() == 0, now);
         if (early != null) return new Decision.Answer(early);
         if (command.method().isDeletion()) return delete(command, now);
+        if (OwnEvents.isCommand(command)) return appendOwn(command, now);
         var before = version;
         try (var ignored = ContextLoader.of(entity.getClass())) {
             return execute(version.decide(command, now), command, now);
@@ -135,6 +171,18 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                         : inMemory(command) == null && outcomes.mayHaveForgotten(command.idempotencyKey()));
     }
 
+    /**
+     * Returns whether the outcome of an earlier attempt may have been removed from the store. In this case, proceed as for {@link
+     * #mayHaveForgotten}, and then look at what the removals have left.
+     */
+    public boolean mayHaveRemoved(EntityCommand command, Supplier<Instant> now) {
+        if (checkpoints == null || command.idempotencyKey().isEmpty()) return false;
+        return command.hasFinalOutcome()
+                || !command.method().isQuery()
+                        && checkpoints.mayCover(KeyTimes.of(command, now.get()))
+                        && inMemory(command) == null;
+    }
+
     /** Returns the outcome of an earlier attempt of the command, if it is in memory. Its events may not be stored yet. */
     public Optional<OutcomeRecord> remembered(EntityCommand command) {
         return Optional.ofNullable(inMemory(command));
@@ -146,7 +194,9 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
     /** Returns the outcome of the earlier command with the same key. */
     public CommandOutcome recall(EntityCommand command, OutcomeRecord known) {
-        return recorded(command, known);
+        // The reply waits for its erasure. Only a consumer still needs it.
+        var isErased = !command.hasFinalOutcome() && Generations.stored(known.getRevision()) < forgotten();
+        return recorded(command, isErased ? OutcomeRecords.expired(command) : known);
     }
 
     /** Returns the stored outcome for the key of this command, for callers that have no pipeline. */
@@ -169,6 +219,16 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         return version.isDeleted();
     }
 
+    /** Returns whether the entity has expired, and has had no event since. */
+    public boolean isExpired() {
+        return checkpoints != null && checkpoints.isExpired();
+    }
+
+    /** Returns the place of the last event that has made the entity forget all earlier ones, or 0. */
+    public long forgotten() {
+        return checkpoints == null ? 0 : checkpoints.forgotten();
+    }
+
     /** Returns the number of events, including those that are not stored yet. */
     public long revision() {
         return version.revision();
@@ -189,8 +249,9 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         if (isDeleted())
             throw new IllegalStateException(
                     "there is no snapshot of the deleted entity " + new EntityName(type.name(), version.id()));
-        return SnapshotRecord.newBuilder()
-                .setRevision(revision())
+        var snapshot = SnapshotRecord.newBuilder();
+        if (checkpoints != null) snapshot.setCheckpoints(checkpoints.toStored());
+        return snapshot.setRevision(revision())
                 .setGeneration(version.generation())
                 .setType(type.stateNames().get(0))
                 .setState(state().toByteString())
@@ -212,6 +273,13 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     @SuppressWarnings("unchecked")
     private Decision append(Effect.Persist<?, ?> persist, EntityCommand command, Instant now) {
         var events = (List<E>) persist.events();
+        if (persist.forgets() && (events.isEmpty() || !type.retention().isDeclared()))
+            return new Decision.Answer(Rejection.of(
+                    Rejection.Code.ENTITY_FAILED,
+                    command.method().name() + " failed: thenForget() needs "
+                            + (events.isEmpty()
+                                    ? "an event"
+                                    : "the option keep of " + type + ", such as keep: \"forever\"")));
         var next = state();
         for (var event : events) {
             var rejection = version.rejectionOfOutput(command, "event", event);
@@ -224,7 +292,22 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         if (rejection != null) return new Decision.Answer(rejection);
         if (events.isEmpty())
             return new Decision.Answer(new CommandOutcome.Completed(version.shownRevision(), reply, false));
+        return append(command, events, next, reply, persist.forgets(), now);
+    }
 
+    private Decision appendOwn(EntityCommand command, Instant now) {
+        var expires = command.request() instanceof Expiry;
+        var next = expires ? type.initialState() : state();
+        return append(command, List.of(command.request()), next, Empty.getDefaultInstance(), expires, now);
+    }
+
+    private Decision append(
+            EntityCommand command,
+            List<? extends Message> events,
+            S next,
+            Message reply,
+            boolean forgets,
+            Instant now) {
         var after = revision() + events.size();
         // The last revision is left for a deletion.
         if (!Generations.fits(after + 1, nextGeneration()))
@@ -233,16 +316,26 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                     "an entity of a restored store must have less than a billion events"));
         var shown = Generations.shown(after, nextGeneration());
         var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, shown, now);
+        var isOwn = OwnEvents.isCommand(command);
+        var name = isOwn
+                ? command.request().getDescriptorForType().getFullName()
+                : type.eventNames().get(0);
         var records = new ArrayList<EventRecord>(events.size());
-        for (var event : events)
-            records.add(record(
-                    type.eventNames().get(0),
-                    event,
-                    command,
-                    now,
-                    records.size() == events.size() - 1 ? outcome : null));
+        for (var event : events.subList(0, events.size() - 1))
+            records.add(record(name, event, command, now).build());
+        var last = record(name, events.get(events.size() - 1), command, now);
+        if (outcome != null) last.setOutcome(outcome);
+        if (forgets) last.setForgotten(after);
+        if (checkpoints != null
+                && (isOwn
+                        || forgets
+                        || revision() > 0 && checkpoints.isDue(type.retention().keep(), now)))
+            last.setCheckpoint(
+                    checkpoints.next().setType(type.stateNames().get(0)).setState(next.toByteString()));
+        records.add(last.build());
+        var place = revision();
         version = version.next(next, after, nextGeneration());
-        if (outcome != null) outcomes.add(outcome);
+        for (var record : records) remember(record, ++place);
         return new Decision.Append(records, new CommandOutcome.Completed(shown, reply, false));
     }
 
@@ -253,7 +346,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         if (revision() == 0)
             return new Decision.Answer(Rejection.of(Rejection.Code.NOT_FOUND, "there is nothing to delete"));
         var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, shown, now);
-        var tombstone = record(TOMBSTONE, Tombstone.getDefaultInstance(), command, now, outcome);
+        var record = record(TOMBSTONE, Tombstone.getDefaultInstance(), command, now);
+        var tombstone = (outcome == null ? record : record.setOutcome(outcome)).build();
         end(tombstone, after);
         return new Decision.Append(List.of(tombstone), new CommandOutcome.Completed(shown, reply, false));
     }
@@ -265,18 +359,16 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         if (tombstone.hasOutcome()) outcomes.add(tombstone.getOutcome());
     }
 
-    private EventRecord record(
-            String type, Message event, EntityCommand command, Instant now, @Nullable OutcomeRecord outcome) {
-        var record = EventRecord.newBuilder()
+    private EventRecord.Builder record(String type, Message event, EntityCommand command, Instant now) {
+        return EventRecord.newBuilder()
                 .setType(type)
                 .setPayload(event.toByteString())
                 .setTimeMillis(now.toEpochMilli())
                 .setMethod(command.method().name())
                 .setPrincipal(command.principal())
                 .setTrace(command.trace())
-                .setGeneration(nextGeneration());
-        if (outcome != null) record.setOutcome(outcome);
-        return record.build();
+                .setGeneration(nextGeneration())
+                .setForgotten(forgotten());
     }
 
     private static void requireType(List<String> expected, String stored, long revision) {
@@ -328,7 +420,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
         /** Executes a query at {@code now}. If the entity's code throws, the query is rejected. */
         public CommandOutcome answer(EntityCommand query, Instant now) {
-            var early = earlyOutcome(query, now);
+            var early = earlyOutcome(query, false, now);
             if (early != null) return early;
             try (var ignored = ContextLoader.of(entity.getClass())) {
                 return decide(query, now)
@@ -345,10 +437,11 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
         /** Returns the reason to reject or refuse the command without calling the entity's code, or null. */
         @Nullable
-        CommandOutcome earlyOutcome(EntityCommand command, Instant now) {
+        CommandOutcome earlyOutcome(EntityCommand command, boolean isAtRevision, Instant now) {
             if (isDeleted)
                 return Rejection.of(Rejection.Code.DELETED, "the entity was deleted permanently; use another id");
-            if (command.expectedRevision() != EntityCommand.ANY_REVISION
+            if (!isAtRevision
+                    && command.expectedRevision() != EntityCommand.ANY_REVISION
                     && command.expectedRevision() != shownRevision())
                 return Rejection.of(
                         Rejection.Code.REVISION_MISMATCH,

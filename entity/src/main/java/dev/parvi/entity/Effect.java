@@ -20,7 +20,13 @@ public sealed interface Effect<R extends Message> permits ReadEffect, Effect.Per
 
     /** Stores the events in one atomic write. The reply is computed from the state after them and sent once they are stored. */
     record Persist<S extends Message, R extends Message>(
-            List<? extends Message> events, Function<? super S, ? extends R> reply) implements Effect<R> {
+            List<? extends Message> events, Function<? super S, ? extends R> reply, boolean forgets)
+            implements Effect<R> {
+        /** Creates an effect that leaves earlier events as they are. */
+        public Persist(List<? extends Message> events, Function<? super S, ? extends R> reply) {
+            this(events, reply, false);
+        }
+
         public Persist {
             events = List.copyOf(events);
         }
@@ -35,10 +41,23 @@ public sealed interface Effect<R extends Message> permits ReadEffect, Effect.Per
     }
 
     /** Events without a reply yet. */
-    record Events<S extends Message>(List<? extends Message> events) {
+    record Events<S extends Message>(List<? extends Message> events, boolean forgets) {
+        /** Creates events that leave earlier ones as they are. */
+        public Events(List<? extends Message> events) {
+            this(events, false);
+        }
+
+        /**
+         * Erases all events before the last of these, with their snapshots, replies and recorded steps. The state after the events
+         * remains, so they must remove from it what has to go. The type needs the option {@code keep} or {@code expire_after}.
+         */
+        public Events<S> thenForget() {
+            return new Events<>(events, true);
+        }
+
         /** Replies with the result of {@code reply}, which gets the state after the events and must not have side effects. */
         public <R extends Message> Effect<R> thenReply(Function<? super S, ? extends R> reply) {
-            return new Persist<S, R>(events, reply);
+            return new Persist<S, R>(events, reply, forgets);
         }
 
         /** Replies with a message that has no field set. */

@@ -17,6 +17,7 @@ import java.time.Instant;
  * @param notBefore the time for which the command was scheduled, or {@link Instant#EPOCH}. The entity sees no earlier time, even if the
  *     clock of its node is behind
  * @param origin the sender, which determines the earlier outcomes that the command can find
+ * @param keyTime the time that belongs to the key if that does not contain one, or {@link Instant#EPOCH}. It must be the same in each attempt
  */
 public record EntityCommand(
         EntityType<?, ?> type,
@@ -30,7 +31,8 @@ public record EntityCommand(
         String principal,
         String trace,
         Instant notBefore,
-        Origin origin) {
+        Origin origin,
+        Instant keyTime) {
     /** Accepts the command at any revision. */
     public static final long ANY_REVISION = -1;
 
@@ -47,6 +49,36 @@ public record EntityCommand(
      */
     @Deprecated
     public static final String MADE_KEY_PREFIX = GENERATED_KEY_PREFIX;
+
+    /** Creates a command without a time beside its key. */
+    public EntityCommand(
+            EntityType<?, ?> type,
+            String id,
+            EntityType.Method method,
+            Message request,
+            String idempotencyKey,
+            boolean keyIsFresh,
+            long expectedRevision,
+            Instant deadline,
+            String principal,
+            String trace,
+            Instant notBefore,
+            Origin origin) {
+        this(
+                type,
+                id,
+                method,
+                request,
+                idempotencyKey,
+                keyIsFresh,
+                expectedRevision,
+                deadline,
+                principal,
+                trace,
+                notBefore,
+                origin,
+                Instant.EPOCH);
+    }
 
     /** Creates a command of a client. */
     public EntityCommand(
@@ -129,6 +161,23 @@ public record EntityCommand(
         return copy(idempotencyKey, keyIsFresh, deadline, trace, notBefore, sender);
     }
 
+    public EntityCommand withKeyTime(Instant time) {
+        return new EntityCommand(
+                type,
+                id,
+                method,
+                request,
+                idempotencyKey,
+                keyIsFresh,
+                expectedRevision,
+                deadline,
+                principal,
+                trace,
+                notBefore,
+                origin,
+                time);
+    }
+
     /** Returns whether the receiver stores the outcome even if it has no events. A consumer asks that of a query by giving it a key. */
     public boolean hasFinalOutcome() {
         return origin.hasFinalOutcomes() && !(method.isQuery() && idempotencyKey.isEmpty());
@@ -142,6 +191,18 @@ public record EntityCommand(
     private EntityCommand copy(
             String key, boolean isFresh, Instant until, String traceparent, Instant from, Origin sender) {
         return new EntityCommand(
-                type, id, method, request, key, isFresh, expectedRevision, until, principal, traceparent, from, sender);
+                type,
+                id,
+                method,
+                request,
+                key,
+                isFresh,
+                expectedRevision,
+                until,
+                principal,
+                traceparent,
+                from,
+                sender,
+                keyTime);
     }
 }

@@ -4,8 +4,11 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.TypeRegistry;
+import dev.parvi.protobuf.Expiry;
+import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.OptionsProto;
 import dev.parvi.protobuf.schema.ListIndex;
+import dev.parvi.protobuf.schema.Retention;
 import dev.parvi.protobuf.schema.StoredNames;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,8 +30,14 @@ public final class EntityType<S extends Message, E extends Message> {
     private static final Method DELETION_METHOD =
             new Method(-1, DELETION, "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance());
 
+    private static final Method CHECKPOINT_METHOD =
+            new Method(-2, ".Checkpoint", "", false, IdleEntity.getDefaultInstance(), Empty.getDefaultInstance());
+    private static final Method EXPIRY_METHOD =
+            new Method(-3, ".Expire", "", false, Expiry.getDefaultInstance(), Empty.getDefaultInstance());
+
     private final String name;
     private final ServiceDescriptor service;
+    private final Retention retention;
     private final S initialState;
     private final E event;
     private final List<String> stateNames;
@@ -47,6 +56,7 @@ public final class EntityType<S extends Message, E extends Message> {
             Map<String, String> comments) {
         this.name = name;
         this.service = service;
+        this.retention = Retention.of(service);
         this.initialState = initialState;
         this.event = event;
         this.stateNames = StoredNames.of(initialState.getDescriptorForType());
@@ -126,6 +136,8 @@ public final class EntityType<S extends Message, E extends Message> {
 
     /** Returns the method with this rpc name, or null. Also finds the {@link #deletion}. */
     public @Nullable Method method(String rpcName) {
+        if (rpcName.equals(CHECKPOINT_METHOD.name())) return retention.keep() == null ? null : CHECKPOINT_METHOD;
+        if (rpcName.equals(EXPIRY_METHOD.name())) return retention.expireAfter() == null ? null : EXPIRY_METHOD;
         return rpcName.equals(DELETION) ? deletion().orElse(null) : methods.get(rpcName);
     }
 
@@ -136,6 +148,16 @@ public final class EntityType<S extends Message, E extends Message> {
     public Optional<Method> deletion() {
         var isDeletable = service.getOptions().getExtension(OptionsProto.entity).getDeletable();
         return isDeletable ? Optional.of(DELETION_METHOD) : Optional.empty();
+    }
+
+    /** Returns the options {@code keep} and {@code expire_after}. */
+    public Retention retention() {
+        return retention;
+    }
+
+    /** Returns the command that stores one of Parvi's own events, which is its request. */
+    static Method methodOf(Message own) {
+        return own instanceof Expiry ? EXPIRY_METHOD : CHECKPOINT_METHOD;
     }
 
     /** Returns the name of the id variable in custom paths; empty for the default. */

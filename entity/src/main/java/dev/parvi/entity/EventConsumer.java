@@ -3,6 +3,9 @@ package dev.parvi.entity;
 import com.google.protobuf.Message;
 import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.protobuf.ConsumerNames;
+import dev.parvi.protobuf.EventsRemoved;
+import dev.parvi.protobuf.Expiry;
+import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.Tombstone;
 
 /**
@@ -39,11 +42,23 @@ public abstract class EventConsumer<E extends Message> {
     /** Reacts to the permanent deletion of an entity. */
     protected void deleted(EventContext context) throws Exception {}
 
-    /** Delivers an event of {@link #type}, or the {@link Tombstone} of a deleted entity. Called by Parvi. */
+    /** Reacts to the expiry of an idle entity. Its state is the initial one again, and its id may get further events. */
+    protected void entityExpired(EventContext context) throws Exception {}
+
+    /**
+     * Stands for the events of an entity up to {@link EventContext#revision}, because the first of them were removed before this consumer was
+     * added or reset. {@link EventContext#state} is their result. Commands, timers and steps take effect only if the consumer has had none for
+     * this entity before.
+     */
+    protected void startedFromState(EventContext context) throws Exception {}
+
+    /** Delivers an event of {@link #type}, or one of Parvi's own, such as the {@link Tombstone} of a deleted entity. Called by Parvi. */
     public final void deliver(Message event, EventContext context) throws Exception {
         try (var ignored = ContextLoader.of(getClass())) {
             if (event instanceof Tombstone) deleted(context);
-            else accept(cast(event), context);
+            else if (event instanceof Expiry) entityExpired(context);
+            else if (event instanceof EventsRemoved) startedFromState(context);
+            else if (!(event instanceof IdleEntity)) accept(cast(event), context);
         }
     }
 

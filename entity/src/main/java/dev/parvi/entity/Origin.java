@@ -47,6 +47,11 @@ public record Origin(String name) {
         return received.matches() ? ofRecord(received.group(1)) : UNKNOWN;
     }
 
+    /** Returns the origin of the command with this outcome, which may be from an earlier release. */
+    public static Origin of(OutcomeRecord outcome) {
+        return outcome.hasOrigin() ? new Origin(outcome.getOrigin()) : ofEarlierRelease(outcome.getIdempotencyKey());
+    }
+
     /** Returns whether receivers store every outcome of this origin's commands, also those without events. */
     public boolean hasFinalOutcomes() {
         return !name.isEmpty() && !equals(UNKNOWN);

@@ -15,6 +15,10 @@ public final class OutcomeRecords {
     /** The same, if the event that caused the command had been handled by then. */
     public static final long REPLY_ERASED_WHEN_DONE = -2;
 
+    /** The message of {@link Rejection.Code#KEY_EXPIRED}. */
+    public static final String EXPIRED =
+            "the entity no longer has the outcomes of keys like this one; an earlier attempt may have been executed";
+
     private OutcomeRecords() {}
 
     /** Returns the record of a completed command. */
@@ -40,6 +44,7 @@ public final class OutcomeRecords {
                 .setRevision(revision)
                 .setTimeMillis(now.toEpochMilli())
                 .setRetried(!command.keyIsFresh() && KeySpelling.isGenerated(command.idempotencyKey()));
+        if (command.type().retention().isDeclared()) record.setKeyMillis(KeyTimes.of(command, now));
         return command.origin().equals(Origin.UNKNOWN)
                 ? record
                 : record.setOrigin(command.origin().name());
@@ -57,8 +62,18 @@ public final class OutcomeRecords {
                 .clearReply()
                 .setReplyErased(known.getReplyErased() || !known.getReply().isEmpty());
         if (known.hasRejection())
-            erased.getRejectionBuilder().setMessage("the reason was removed with the deleted entity");
+            erased.getRejectionBuilder().setMessage("the reason was removed with the data of the entity");
         return erased.build();
+    }
+
+    /** Returns the record that stands for an outcome which may have been removed. */
+    public static OutcomeRecord expired(EntityCommand command) {
+        return OutcomeRecord.newBuilder()
+                .setMethod(command.method().name())
+                .setRejection(StoredRejection.newBuilder()
+                        .setCode(Rejection.Code.KEY_EXPIRED.name())
+                        .setMessage(EXPIRED))
+                .build();
     }
 
     /** Returns the outcome that a command gets from the record with its key. */

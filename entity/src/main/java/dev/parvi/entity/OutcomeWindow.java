@@ -117,13 +117,23 @@ final class OutcomeWindow {
                 || outcomes.sizeBytes() > BYTES_MAX
                 || (outcomes.count() > limits.outcomesMax() / 2
                         && outcomes.first().timeMillis() < createdBeforeMillis)) {
-            var oldest = outcomes.first();
-            outcomes.removeFirst();
-            if (!hasForgotten) forgotten = new KeyFilter();
-            hasForgotten = true;
-            if (oldest.isRetried()) addRetried(oldest.hash());
-            if (forgotten != null && !oldest.isGenerated()) forgotten.add(oldest.hash());
+            forgetOldest(outcomes);
         }
+    }
+
+    /** Removes all outcomes like those beyond the limits. */
+    void forgetAll() {
+        while (kept != null && kept.count() > 0) forgetOldest(kept);
+        kept = null;
+    }
+
+    private void forgetOldest(PackedOutcomes outcomes) {
+        var oldest = outcomes.first();
+        outcomes.removeFirst();
+        if (!hasForgotten) forgotten = new KeyFilter();
+        hasForgotten = true;
+        if (oldest.isRetried()) addRetried(oldest.hash());
+        if (forgotten != null && !oldest.isGenerated()) forgotten.add(oldest.hash());
     }
 
     private void addRetried(long hash) {

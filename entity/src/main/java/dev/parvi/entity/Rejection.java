@@ -86,7 +86,9 @@ public final class Rejection extends RuntimeException implements CommandOutcome 
         /** The entity cannot be recovered from its events. Other entities are not affected. */
         QUARANTINED,
         /** The entity was deleted permanently. */
-        DELETED;
+        DELETED,
+        /** The outcome for this idempotency key may have been removed. The command is not executed, but an earlier attempt may have been. */
+        KEY_EXPIRED;
 
         /** Returns whether entities may use this code. */
         public boolean isForAuthors() {

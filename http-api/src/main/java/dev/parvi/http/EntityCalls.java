@@ -165,7 +165,8 @@ final class EntityCalls {
 
         private EntityCommand command(Message request, long deadlineNanos) {
             var method = target.route().method();
-            if (!method.isQuery()) key = head.key().isEmpty() ? keys.next() : head.key();
+            if (!method.isQuery())
+                key = head.key().isEmpty() ? keys.next(target.route().type()) : head.key();
             var span = RequestSpan.begin(target.route().type().name(), target.id(), method.name(), head.trace());
             pending.setSpan(span);
             return new EntityCommand(

@@ -1,8 +1,11 @@
 package dev.parvi.http;
 
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.KeyTimes;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -20,6 +23,13 @@ final class FreshKeys {
         var random = new SecureRandom();
         this.process = random.nextLong();
         this.counter = new AtomicLong(random.nextLong());
+    }
+
+    /** Returns a key for a command to this type. It contains its time if the type can remove outcomes. */
+    String next(EntityType<?, ?> type) {
+        return type.retention().isDeclared()
+                ? EntityCommand.GENERATED_KEY_PREFIX + KeyTimes.newKey(Instant.now())
+                : next();
     }
 
     /** Returns a key of 23 characters. */

@@ -153,7 +153,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
                 command.id(),
                 command.method(),
                 command.request(),
-                command.method().isQuery() ? "" : given.isEmpty() ? keys.next() : given,
+                command.method().isQuery() ? "" : given.isEmpty() ? keys.next(command.type()) : given,
                 isFresh,
                 command.expectedRevision(),
                 deadline,

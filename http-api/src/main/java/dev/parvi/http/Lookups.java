@@ -9,6 +9,7 @@ import dev.parvi.http.admission.Admission;
 import dev.parvi.http.streams.EntityHistory;
 import dev.parvi.http.streams.EntityQuery;
 import dev.parvi.http.streams.EventStreams;
+import dev.parvi.http.streams.HistoryGap;
 import dev.parvi.http.streams.HistoryQuery;
 import dev.parvi.http.validation.AccessRule;
 import java.util.Objects;
@@ -165,6 +166,10 @@ final class Lookups {
 
     private HttpResponse failed(Throwable failure) {
         var cause = Failures.cause(failure);
+        if (cause instanceof HistoryGap gap)
+            return Answers.problem(HttpProblem.of(ProblemKind.EVENTS_REMOVED, String.valueOf(gap.getMessage())));
+        if (cause instanceof Rejection expired && expired.code() == Rejection.Code.KEY_EXPIRED)
+            return Answers.rejected(expired, "");
         if (cause instanceof Rejection invalid)
             return Answers.problem(
                     HttpProblem.ofField(ProblemKind.INVALID_PARAMETER, invalid.field(), invalid.message()));

@@ -47,6 +47,8 @@ enum ProblemKind {
     QUARANTINED(500, "The entity cannot be rebuilt from its events"),
     DELETED(410, "The entity was permanently deleted"),
 
+    KEY_EXPIRED(422, "The idempotency key has expired"),
+    EVENTS_REMOVED(410, "The events were removed"),
     INTERNAL(500, "Internal server error"),
     NOT_SERVING(503, "The entity is temporarily unavailable", true),
     OVERLOADED(503, "The node is overloaded", true),
@@ -113,6 +115,8 @@ enum ProblemKind {
         if (ROUTING_PROBLEMS.contains(this)) return Set.of();
         if (COMMAND_PROBLEMS.contains(this)) return Set.of(Call.COMMAND, Call.DELETION);
         if (this == UNKNOWN_KEY) return Set.of(Call.OUTCOME);
+        if (this == KEY_EXPIRED) return Set.of(Call.COMMAND, Call.DELETION, Call.OUTCOME);
+        if (this == EVENTS_REMOVED) return Set.of(Call.HISTORY, Call.FOLLOWING);
         if (BY_REJECTION.containsValue(this) || this == NOT_ACCEPTABLE) {
             var calls = EnumSet.complementOf(EnumSet.copyOf(LOOKUPS));
             if (isForAuthors() && this != NOT_FOUND || this == NOT_ACCEPTABLE) calls.remove(Call.DELETION);

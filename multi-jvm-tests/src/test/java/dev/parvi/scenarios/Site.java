@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** A store with its server, its nodes and the {@code parvi} commands that run on it. Closing it ends them all. */
@@ -63,7 +64,14 @@ final class Site implements AutoCloseable {
     }
 
     TestCluster startNodes(int nodes) {
-        return owned(TestCluster.start(folder, nodes, options()));
+        return startNodes(nodes, List.of());
+    }
+
+    TestCluster startNodes(int nodes, List<String> arguments) {
+        return owned(TestCluster.start(
+                folder,
+                nodes,
+                Stream.concat(options().stream(), arguments.stream()).toList()));
     }
 
     TestCluster startNodesInThisJvm(int nodes) {

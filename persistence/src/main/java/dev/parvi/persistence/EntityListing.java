@@ -17,6 +17,11 @@ public interface EntityListing {
      */
     CompletableFuture<EntityPage> entities(String prefix, String cursor, int max);
 
+    /** Returns false if each listing reads the whole store, whatever its prefix is. */
+    default boolean listsByPrefix() {
+        return true;
+    }
+
     /**
      * An entity in a listing.
      *

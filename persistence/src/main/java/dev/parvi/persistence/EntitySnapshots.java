@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Selects the snapshots that replay may start from: those with the {@link Fingerprint} of the entity type's current code. Other snapshots
  * are skipped, and the entity is restored from an older one or from its events. All code that restores entities uses this class.
  *
- * <p>If the first events were deleted, replay from the start is impossible. The newest snapshot is then used whatever its fingerprint.
+ * <p>If the first events were deleted and no checkpoint follows them, replay from the start is impossible. The newest snapshot is then used whatever its fingerprint.
  */
 public final class EntitySnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(EntitySnapshots.class);
@@ -70,8 +70,10 @@ public final class EntitySnapshots {
     /** Returns no snapshot, so that all events are replayed. Returns this one if the first events no longer exist. */
     private CompletableFuture<Optional<Loaded>> requireEvents(String entity, Loaded skipped) {
         var first = new ArrayList<StoredEvent>(1);
-        return store.replay(entity, 1, 1, 1, first::add).thenApply(done -> {
-            if (first.isEmpty()) {
+        return store.replay(entity, 1, Long.MAX_VALUE, 1, first::add).thenApply(done -> {
+            if (first.stream()
+                    .noneMatch(event ->
+                            event.revision() == 1 || StoredEvents.record(event).hasCheckpoint())) {
                 LOG.warn(
                         "{} is restored from a snapshot of other code at revision {}, because earlier events were deleted",
                         entity,

@@ -1,8 +1,11 @@
 package dev.parvi.persistence;
 
+import com.google.protobuf.ByteString;
 import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +52,20 @@ public interface EventLog {
 
     /** Removes the events up to and including this revision. The head and the fence remain. */
     CompletableFuture<Void> deleteTo(String entity, long revision);
+
+    /**
+     * Removes all events, and moves the head forward to this revision, as if the events up to it had been stored and removed. It is for a copy, which
+     * has no other writer. Does nothing if the head is not before the revision.
+     */
+    default CompletableFuture<Void> skipTo(String entity, long revision) {
+        return Futures.repeat(() -> head(entity).thenCompose(head -> {
+            if (head >= revision) return CompletableFuture.completedFuture(false);
+            var empty = Collections.nCopies((int) Math.min(revision - head, 200), new Record(ByteString.EMPTY, ""));
+            return append(new Append(entity, head, "parvi-import", empty))
+                    .thenCompose(any -> deleteTo(entity, head + empty.size()))
+                    .thenApply(done -> true);
+        }));
+    }
 
     /**
      * Events to store.

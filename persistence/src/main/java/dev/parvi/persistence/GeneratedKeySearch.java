@@ -98,7 +98,14 @@ public final class GeneratedKeySearch {
                             ? CompletableFuture.completedFuture(null)
                             : read(entity, from, latest - 1, found);
                 })
-                .thenApply(done -> from == 1 || isComplete(found));
+                .thenCompose(done -> from == 1 || isComplete(found)
+                        ? CompletableFuture.completedFuture(true)
+                        : isRemoved(entity, from - 1));
+    }
+
+    private CompletableFuture<Boolean> isRemoved(String entity, long revision) {
+        var found = new ArrayList<EventStore.StoredEvent>(1);
+        return store.replay(entity, revision, revision, 1, found::add).thenApply(done -> found.isEmpty());
     }
 
     private CompletableFuture<Void> read(String entity, long from, long to, Map<String, List<OutcomeRecord>> found) {

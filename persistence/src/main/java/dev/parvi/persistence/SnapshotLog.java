@@ -30,6 +30,11 @@ public interface SnapshotLog {
             return new SnapshotRange(revision, revision, ALL.timeMin, ALL.timeMax);
         }
 
+        /** Returns the range of all revisions up to this one. */
+        public static SnapshotRange upTo(long revision) {
+            return new SnapshotRange(0, revision, ALL.timeMin, ALL.timeMax);
+        }
+
         /** Returns whether the snapshot is in the range. */
         public boolean contains(Snapshot snapshot) {
             return snapshot.revision >= revisionMin

@@ -3,14 +3,13 @@ package dev.parvi.persistence;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.MessageBytes;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.JournalRecord;
-import dev.parvi.protobuf.Tombstone;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -58,9 +57,10 @@ public final class StoredEvents {
         }
     }
 
-    /** Returns the message of an event, or a {@link Tombstone}. Returns null if this release cannot read it. */
+    /** Returns the message of an event, or one of the {@link OwnEvents}. Returns null if this release cannot read it. */
     public static @Nullable Message message(EntityType<?, ?> type, EventRecord record) {
-        if (CommandPipeline.isTombstone(record)) return Tombstone.getDefaultInstance();
+        var own = OwnEvents.kindOf(record);
+        if (own != null) return own;
         return type.eventNames().contains(record.getType()) ? parsed(type.event(), record.getPayload()) : null;
     }
 

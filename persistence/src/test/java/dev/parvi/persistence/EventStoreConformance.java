@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.parvi.entity.NotServing;
+import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventLog.Appended;
@@ -17,6 +18,7 @@ import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
+import dev.parvi.persistence.memory.InMemoryStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,6 +160,43 @@ public abstract class EventStoreConformance extends FeedConformance {
         assertThat(client.append("a", 0, "w", "one")).isEqualTo(new Fenced(2));
         assertThat(client.append("a", 2, "w", "three")).isEqualTo(new Appended(3));
         assertThat(client.records("a")).containsExactly("three");
+    }
+
+    @Test
+    void more_events_are_deleted_than_one_transaction_takes() {
+        for (var head = 0; head < 4_500; head += 1_500)
+            client.appendKeyed(
+                    "a",
+                    head,
+                    IntStream.rangeClosed(head + 1, head + 1_500)
+                            .mapToObj(n -> "k" + n)
+                            .toArray(String[]::new));
+
+        get(store.deleteTo("a", 4_498));
+
+        assertThat(client.records("a")).containsExactly("k4499!", "k4500!");
+        assertThat(client.find("a", "k4498")).isEmpty();
+        assertThat(client.find("a", "k4499")).containsExactly(4_499L);
+    }
+
+    @Test
+    void a_copy_skips_a_billion_revisions_at_once() {
+        client.appendKeyed("begun", 0, "k1", "k2");
+        for (var entity : List.of("new", "begun")) {
+            var billion = store instanceof InMemoryStore ? 1_000 : 1_000_000_000L;
+            get(store.skipTo(entity, billion));
+            get(store.skipTo(entity, 7));
+
+            assertThat(client.head(entity)).isEqualTo(billion);
+            assertThat(client.replay(entity)).isEmpty();
+            assertThat(client.append(entity, 2, "w", "early")).isEqualTo(new Fenced(billion));
+            client.appendKeyed(entity, billion, "next");
+            assertThat(client.records(entity)).containsExactly("next!");
+            assertThat(client.find(entity, "next")).containsExactly(billion + 1);
+            assertThat(client.find(entity, "k2")).isEmpty();
+            assertThat(get(store.entities(entity, "", 100)).entities())
+                    .containsExactly(new EntityExtent(entity, billion + 1, billion));
+        }
     }
 
     @Test

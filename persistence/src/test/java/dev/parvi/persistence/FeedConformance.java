@@ -191,6 +191,21 @@ public abstract class FeedConformance extends ListConformance {
     }
 
     @Test
+    void the_feed_continues_after_skipped_and_repeatedly_deleted_events() {
+        var running = FeedReader.from(store, get(store.feedEnd()), 100);
+        get(store.skipTo("copied", 500));
+        client.append("copied", 500, "w", "501");
+        for (var head = 0; head < 12; head++) client.append("bounded", head, "w", "e");
+        for (var last : List.of(3, 6, 10)) get(store.deleteTo("bounded", last));
+
+        for (var reader : List.of(running, FeedReader.from(store, "", 100))) {
+            readUntil(reader, () -> reader.events() == 3);
+            assertThat(reader.revisions("copied")).containsExactly(501L);
+            assertThat(reader.revisions("bounded")).containsExactly(11L, 12L);
+        }
+    }
+
+    @Test
     void deletions_of_earlier_events_do_not_affect_the_reader() {
         client.append("a", 0, "w", "1", "2", "3");
         var reader = FeedReader.from(store, "", 2);

@@ -4,6 +4,7 @@ import static dev.parvi.protobuf.EntityModel.methodOf;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.compiler.PluginProtos.CodeGeneratorResponse;
+import dev.parvi.protobuf.schema.Retention;
 
 /**
  * Generates the typed client for use inside a node: one method for each rpc, and methods that return a copy of the client with another
@@ -140,9 +141,12 @@ final class ClientWriter {
                 .open("private <R extends " + message + "> " + future + "<R> send(" + string + " id, "
                         + method + " method, " + message + " request, "
                         + java.name("java.lang", "Class") + "<R> reply)");
-        java.line("var ownKey = method.isQuery() ? \"\" : key.isEmpty() ? " + entityCommand
-                + ".GENERATED_KEY_PREFIX + " + java.name("java.util", "UUID")
-                + ".randomUUID().toString() : key;");
+        // An entity with retention needs the time in a key.
+        var generated = Retention.of(entity.service()).isDeclared()
+                ? java.name("dev.parvi.entity", "KeyTimes") + ".newKey(" + java.name("java.time", "Instant") + ".now())"
+                : java.name("java.util", "UUID") + ".randomUUID().toString()";
+        java.line("var ownKey = method.isQuery() ? \"\" : key.isEmpty() ? " + entityCommand + ".GENERATED_KEY_PREFIX + "
+                + generated + " : key;");
         java.line("var deadline = " + java.name("java.time", "Instant") + ".now().plus(timeout);");
         java.line("var command = new " + entityCommand + "(");
         java.continued(entity.entityClass()

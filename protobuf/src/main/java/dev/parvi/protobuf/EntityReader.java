@@ -13,6 +13,7 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.parvi.protobuf.Mistake.Place;
 import dev.parvi.protobuf.schema.ListIndex;
+import dev.parvi.protobuf.schema.Retention;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +50,7 @@ final class EntityReader {
             if (!files.isToGenerate(service.getFile())) continue;
             checkNames(service, typeName);
             checkMethods(service);
+            checkRetention(service);
             var options = service.getOptions().getExtension(OptionsProto.entity);
             var state = message(service, "state", options.getState());
             var event = message(service, "event", options.getEvent());
@@ -136,6 +138,17 @@ final class EntityReader {
                             + " nor a full name",
                     "write message " + name + " {} or correct the name; a message of another package needs its import");
         return found;
+    }
+
+    private void checkRetention(ServiceDescriptor service) {
+        try {
+            Retention.of(service);
+        } catch (IllegalArgumentException wrong) {
+            refuse(
+                    optionOf(service),
+                    String.valueOf(wrong.getMessage()),
+                    "write a number above 0 and one of the units s, m, h and d, such as \"24h\"");
+        }
     }
 
     private void checkIndexes(Descriptor state) {

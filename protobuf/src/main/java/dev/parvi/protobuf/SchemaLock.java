@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.parvi.protobuf.Mistake.Place;
 import dev.parvi.protobuf.schema.EventSchemas;
+import dev.parvi.protobuf.schema.Retention;
 import dev.parvi.protobuf.schema.SchemaChange;
 import dev.parvi.protobuf.schema.SchemaComparison;
 import dev.parvi.protobuf.schema.StoredData;
@@ -61,24 +62,28 @@ final class SchemaLock {
                 .filter(entity -> entity.service().getFile().equals(file))
                 .toList();
         return LockFile.newBuilder()
-                .addAllSchemas(merge(StoredData.EVENTS, locked.getSchemasList(), own))
+                .addAllSchemas(merge(StoredData.STATES, merge(StoredData.EVENTS, locked.getSchemasList(), own), own))
                 .addAllRequests(merge(StoredData.REQUESTS, locked.getRequestsList(), own))
                 .addAllReplies(merge(StoredData.REPLIES, locked.getRepliesList(), own))
                 .addAllConsumers(locked.getConsumersList())
                 .build();
     }
 
-    private Collection<EventSchema> merge(StoredData data, List<EventSchema> schemas, List<EntityModel> entities) {
+    private Collection<EventSchema> merge(
+            StoredData data, Collection<EventSchema> schemas, List<EntityModel> entities) {
         var locked = new LinkedHashMap<String, EventSchema>();
         for (var schema : schemas) locked.put(schema.getEntityType(), schema);
         for (var entity : entities) {
-            var name = entity.typeName();
             var declared =
                     switch (data) {
-                        case EVENTS -> EventSchemas.of(name, entity.event());
-                        case REQUESTS -> EventSchemas.ofRequests(name, entity.service());
-                        case REPLIES -> EventSchemas.ofReplies(name, entity.service());
+                        case EVENTS -> EventSchemas.of(entity.typeName(), entity.event());
+                        case STATES -> EventSchemas.ofState(entity.typeName(), entity.state());
+                        case REQUESTS -> EventSchemas.ofRequests(entity.typeName(), entity.service());
+                        case REPLIES -> EventSchemas.ofReplies(entity.typeName(), entity.service());
                     };
+            var name = declared.getEntityType();
+            if (data == StoredData.STATES && !Retention.of(entity.service()).isDeclared() && !locked.containsKey(name))
+                continue;
             var comparison =
                     SchemaComparison.of(data, locked.getOrDefault(name, EventSchema.getDefaultInstance()), declared);
             for (var change : comparison.changes()) report(change, entity.service());

@@ -51,7 +51,8 @@ final class EntityGeneratorTest {
                     path_of_a_get:16         | the path "/v1/{id}" of rpc Change is a GET, but the rpc is a command; write post, put, patch or delete, or mark the rpc NO_SIDE_EFFECTS if it changes nothing
                     path_with_wrong_body:16  | the path "/v1/{id}" of rpc Change has the body colour, which is not a field of Request; write "*" for all fields, or one of them; Request has no fields
                     one_path:15              | rpc Change and rpc CHANGE have the same path, change; rename one of them
-                    type_not_kebab:12        | the type name "bigThing" is not in kebab-case; write lower-case words with hyphens, such as {type: "big-thing"}
+                    unknown_time:12          | keep: "1 week" is not a time; write a number above 0 and one of the units s, m, h and d, such as "24h"
+            type_not_kebab:12        | the type name "bigThing" is not in kebab-case; write lower-case words with hyphens, such as {type: "big-thing"}
                     no_java_package:10       | the file of an entity needs a Java package; write option java_package = "com.example.mistakes.no_java_package";
                     one_type:18              | the type name "thing" is already used by mistakes.one_type.Thing at mistakes/one_type.proto:12; write another one as {type: "..."}
                     one_class:12             | its class ThingEntity has the same name as that of mistakes.good.Thing at mistakes/good.proto:11; rename the service or change java_package

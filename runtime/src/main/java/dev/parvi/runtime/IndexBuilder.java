@@ -10,11 +10,9 @@ import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.MemberStatus;
 
@@ -58,7 +56,7 @@ final class IndexBuilder {
             for (var index : entity.type().indexes())
                 release.add(index.number(entity.type().name()) + " "
                         + StoredIndexes.code(entity).hashCode());
-        return release.isEmpty() ? List.of() : List.of(ROLE + Integer.toHexString(release.hashCode()));
+        return EqualReleases.roles(ROLE, release);
     }
 
     /** Checks for incomplete indexes until it is closed. */
@@ -93,13 +91,6 @@ final class IndexBuilder {
 
     /** Two nodes may be chosen during a partition, which does no harm. */
     private boolean isChosen() {
-        var state = cluster.state();
-        var own = indexRoles(cluster.selfMember().getRoles());
-        for (var member : state.getMembers()) if (!indexRoles(member.getRoles()).equals(own)) return false;
-        return cluster.selfAddress().equals(state.getLeader());
-    }
-
-    private static Set<String> indexRoles(Set<String> roles) {
-        return roles.stream().filter(role -> role.startsWith(ROLE)).collect(Collectors.toSet());
+        return new EqualReleases(cluster, ROLE).isChosen();
     }
 }

@@ -18,6 +18,7 @@ import dev.parvi.runtime.management.ManagementRoutes;
 import dev.parvi.runtime.management.ManagementServer;
 import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.runtime.management.ProcessRoutes;
+import dev.parvi.runtime.management.RetentionRoutes;
 import java.net.URI;
 import org.apache.pekko.cluster.Cluster;
 
@@ -55,7 +56,8 @@ final class ManagementPort {
                         .build());
         if (node.hosting().servesOperators()) {
             var snapshots = EventStoreExtension.of(node.system()).snapshots();
-            new ExplainRoutes(node, explainer, snapshots, positions).addTo(server);
+            new ExplainRoutes(node, explainer, snapshots, positions, code.types()).addTo(server);
+            new RetentionRoutes(node.store(), code.types()).addTo(server);
             new HistoryRoutes(code.entities(), node.store(), snapshots).addTo(server);
             new ConsumerRoutes(positions).addTo(server);
             new ProcessRoutes(node, code.consumers(), code.connectors()::topics).addTo(server);

@@ -238,6 +238,8 @@ final class NodeStarter {
         tasks.updateMetrics(readiness, positions);
         entry.join(node.contactPoint());
         if (hasIndexes) tasks.whenAdmitted("index-start", () -> tasks.buildIndexes(code.entities()));
+        if (RetentionTask.isNeededFor(code.types()))
+            tasks.whenAdmitted("retention-start", () -> tasks.removeOldData(code.types()));
         return new Node(node, readiness, liveness, termination);
     }
 }

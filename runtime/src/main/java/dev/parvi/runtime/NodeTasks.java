@@ -1,6 +1,7 @@
 package dev.parvi.runtime;
 
 import dev.parvi.entity.Entity;
+import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.NotServing;
 import dev.parvi.metrics.TaskMetrics;
@@ -132,6 +133,10 @@ final class NodeTasks {
         termination.thenRun(PeriodicTask.every(TASKS_INTERVAL, "backup-metrics", backup::updateMetrics)::close);
         shutdown.stopLast(backup::finish);
         whenAdmitted("backup-start", () -> backup.start(cluster, node.store()));
+    }
+
+    void removeOldData(List<EntityType<?, ?>> types) {
+        termination.thenRun(new RetentionTask(cluster, node.store(), node.entities(), types)::close);
     }
 
     void buildIndexes(List<Entity<?, ?>> entities) {

@@ -45,9 +45,10 @@ record ServedCode(List<Entity<?, ?>> entities, Connectors connectors, List<Event
         return all;
     }
 
-    /** Returns the cluster roles by which the node announces its indexes and consumers. */
+    /** Returns the cluster roles by which the node announces its indexes, retention and consumers. */
     List<String> roles(NodeSettings settings) {
         var roles = new ArrayList<>(IndexBuilder.roles(entities));
+        roles.addAll(RetentionTask.roles(types()));
         roles.add(Consumers.EARLY_ROLE);
         if (settings.consumerWorkers() > DeliveryStore.WORKERS) roles.add(Consumers.DIVISION_ROLE);
         if (settings.runsConsumers()) roles.addAll(Consumers.roles(consumers, types()));

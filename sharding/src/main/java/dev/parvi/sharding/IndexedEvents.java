@@ -2,6 +2,7 @@ package dev.parvi.sharding;
 
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.lists.ListedEvent;
 import dev.parvi.protobuf.EventRecord;
@@ -25,10 +26,12 @@ final class IndexedEvents {
     /** Returns what to store for the events that lead from one version to the other. */
     List<Object> of(List<EventRecord> events, Version<?, ?> before, Version<?, ?> after) {
         if (type.indexes().isEmpty()) return Collections.unmodifiableList(events);
-        var entries = entries(after);
-        if (!isFirst && !after.isDeleted() && entries.equals(entries(before)))
+        // Like a new entity, an expired one has no entries, although its state would have some.
+        var expires = OwnEvents.isExpiry(events.get(events.size() - 1));
+        var entries = expires ? Set.<ListEntry>of() : entries(after);
+        if (!isFirst && !expires && !after.isDeleted() && entries.equals(entries(before)))
             return Collections.unmodifiableList(events);
-        isFirst = false;
+        isFirst = expires;
         var indexed = new ArrayList<Object>(events);
         var last = events.size() - 1;
         indexed.set(last, new ListedEvent(events.get(last), entries));

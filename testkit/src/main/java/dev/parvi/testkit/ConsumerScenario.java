@@ -10,7 +10,11 @@ import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.delivery.DeliveryContext;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.protobuf.EventCheckpoint;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.EventsRemoved;
+import dev.parvi.protobuf.Expiry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -103,11 +107,25 @@ public final class ConsumerScenario<E extends Message> {
 
     /** Delivers an event. Throws the exception of the consumer if it fails, and an {@link AssertionError} if its second delivery differs. */
     public ConsumerScenario<E> when(E event) {
+        return deliver(Logs.event(event).setType(consumer.type().eventNames().get(0)));
+    }
+
+    /** Delivers the expiry of the entity. */
+    public ConsumerScenario<E> whenExpired() {
+        state = consumer.type().initialState();
+        return deliver(Logs.event(Expiry.getDefaultInstance()));
+    }
+
+    /** Starts the consumer from this state, as if the entity's earlier events had been removed. */
+    public ConsumerScenario<E> whenStartedFrom(Message current) {
+        state = current;
+        return deliver(
+                Logs.event(EventsRemoved.getDefaultInstance()).setCheckpoint(EventCheckpoint.getDefaultInstance()));
+    }
+
+    private ConsumerScenario<E> deliver(EventRecord.Builder record) {
         sent.clear();
-        var record = EventRecord.newBuilder()
-                .setType(consumer.type().eventNames().get(0))
-                .setPayload(event.toByteString())
-                .setTimeMillis(now.toEpochMilli());
+        record.setTimeMillis(now.toEpochMilli());
         var delivery = new InMemoryDelivery(consumer, id, ++revision, record.build(), new Receivers(), this::state);
         var first = delivery.run();
         if (repeats) repeat(delivery, first);

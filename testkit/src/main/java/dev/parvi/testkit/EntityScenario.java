@@ -61,15 +61,15 @@ public final class EntityScenario<S extends Message, E extends Message> {
         return this;
     }
 
-    /** Moves the time of the following commands forward. */
+    /** Moves the time of the following commands forward. With retention, events are removed and the entity expires as this time passes. */
     public EntityScenario<S, E> after(Duration pause) {
-        now = now.plus(pause);
-        return this;
+        return at(now.plus(pause));
     }
 
     /** Sets the time of the following commands. The default is the start of 2026. */
     public EntityScenario<S, E> at(Instant time) {
         now = time;
+        history.age(now);
         return this;
     }
 
@@ -170,7 +170,23 @@ public final class EntityScenario<S extends Message, E extends Message> {
         return require(history.isDeleted(), "deletion status", () -> "deleted", () -> AssertionText.of(outcome()));
     }
 
-    /** Checks the number of events. A deletion counts as one. */
+    /** Checks that the entity has expired: it has its initial state, and its id can be used again. */
+    public EntityScenario<S, E> thenExpired() {
+        return require(history.isExpired(), "expiry", () -> "expired", () -> AssertionText.of(state()));
+    }
+
+    /** Checks that exactly these events are still stored, after retention and erasure have removed the others. */
+    @SafeVarargs
+    public final EntityScenario<S, E> thenStored(E... expected) {
+        var stored = history.stored(now);
+        return require(
+                List.of(expected).equals(stored),
+                "stored events",
+                () -> AssertionText.of(List.of(expected)),
+                () -> AssertionText.of(stored));
+    }
+
+    /** Checks the number of events. A deletion, an expiry and the checkpoint of an idle entity count as one each. */
     public EntityScenario<S, E> thenRevision(long expected) {
         var actual = history.revision();
         return require(expected == actual, "revision", () -> "" + expected, () -> "" + actual);

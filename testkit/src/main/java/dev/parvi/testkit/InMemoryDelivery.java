@@ -14,6 +14,7 @@ import dev.parvi.entity.delivery.NextAttempt;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.EventsRemoved;
 import dev.parvi.protobuf.StepResult;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,12 @@ final class InMemoryDelivery implements DeliveryClient {
     @Override
     public CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
         return client.list(request);
+    }
+
+    /** In a test, only an event that stands for the removed ones follows them. */
+    @Override
+    public boolean followsRemovedEvents() {
+        return stored.has(EventsRemoved.getDefaultInstance());
     }
 
     @Override

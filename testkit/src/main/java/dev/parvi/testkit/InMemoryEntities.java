@@ -9,6 +9,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.simulation.MemoryLists;
 import java.time.Clock;
@@ -16,9 +17,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -32,7 +36,7 @@ public final class InMemoryEntities implements EntityClient {
 
     private final Clock clock;
     private final Map<String, Entity<?, ?>> byType = new HashMap<>();
-    private final Map<Address, CommandPipeline<?, ?>> alive = new HashMap<>();
+    private final Map<Address, CommandPipeline<?, ?>> alive = new LinkedHashMap<>();
     private final Map<Address, List<EventRecord>> histories = new HashMap<>();
     private final List<EventConsumer<?>> consumers = new ArrayList<>();
     private final Queue<Runnable> deliveries = new ArrayDeque<>();
@@ -55,15 +59,42 @@ public final class InMemoryEntities implements EntityClient {
         return this;
     }
 
-    /** Lets time pass for the entities, and sends the commands that consumers have scheduled for this time. */
+    /** Lets time pass for the entities: sends the commands that consumers have scheduled for this time, and lets idle entities and old keys expire. */
     public synchronized void advance(Duration time) {
         var end = now().plus(time);
-        for (var next = timers.next(end); next.isPresent(); next = timers.next(end)) {
-            var timer = next.get();
-            if (timer.time().isAfter(now())) passed = passed.plus(Duration.between(now(), timer.time()));
-            var unused = ask(timers.take(timer, now()));
+        while (true) {
+            var timer = timers.next(end);
+            var until = timer.map(ScenarioTimers.Timer::time).orElse(end);
+            if (ageOne(until)) continue;
+            moveTo(until);
+            if (timer.isEmpty()) return;
+            var unused = ask(timers.take(timer.get(), now()));
         }
-        if (end.isAfter(now())) passed = passed.plus(Duration.between(now(), end));
+    }
+
+    /** Stores the earliest checkpoint or expiry of an idle entity up to this time. Returns false if there is none. */
+    private boolean ageOne(Instant until) {
+        var first = alive.keySet().stream()
+                .flatMap(address -> aged(address)
+                        .next(!timers.hasAny(new EntityName(address.type, address.id).text()))
+                        .map(due -> Map.entry(address, due))
+                        .stream())
+                .filter(each -> !each.getValue().time().isAfter(until))
+                .min(Comparator.comparing(each -> each.getValue().time()));
+        first.ifPresent(each -> {
+            moveTo(each.getValue().time());
+            var unused = ask(each.getValue().command(aged(each.getKey()).type(), each.getKey().id));
+        });
+        return first.isPresent();
+    }
+
+    private AgedHistory aged(Address address) {
+        return new AgedHistory(
+                Objects.requireNonNull(byType.get(address.type)).type(), histories.getOrDefault(address, List.of()));
+    }
+
+    private void moveTo(Instant time) {
+        if (time.isAfter(now())) passed = passed.plus(Duration.between(now(), time));
     }
 
     private Instant now() {
@@ -88,8 +119,10 @@ public final class InMemoryEntities implements EntityClient {
     public synchronized CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
         var states = new HashMap<String, Message>();
         alive.forEach((address, pipeline) -> {
-            if (address.type.equals(request.type().name()) && pipeline.revision() > 0 && !pipeline.isDeleted())
-                states.put(address.id, pipeline.state());
+            if (address.type.equals(request.type().name())
+                    && pipeline.revision() > 0
+                    && !pipeline.isDeleted()
+                    && !pipeline.isExpired()) states.put(address.id, pipeline.state());
         });
         return CompletableFuture.completedFuture(MemoryLists.page(request, states));
     }
@@ -98,8 +131,10 @@ public final class InMemoryEntities implements EntityClient {
         var entity = byType.get(command.type().name());
         if (entity == null)
             return CompletableFuture.completedFuture(new NotServing("no entity serves the type " + command.type()));
-        var pipeline = alive.computeIfAbsent(
-                new Address(command.type().name(), command.id()), address -> pipeline(entity, address.id()));
+        var address = new Address(command.type().name(), command.id());
+        var pipeline = alive.computeIfAbsent(address, first -> pipeline(entity, command.id()));
+        var expired = aged(address).ofExpiredKey(command, now());
+        if (expired.isPresent()) return CompletableFuture.completedFuture(expired.get());
         // The deadline is from the system clock, not from that of this test. Nodes give each attempt of a consumer a
         // new one.
         var isLate = !command.origin().hasFinalOutcomes() && command.deadline().isBefore(Instant.now());

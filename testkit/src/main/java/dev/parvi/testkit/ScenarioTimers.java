@@ -27,6 +27,10 @@ final class ScenarioTimers {
         }
     }
 
+    boolean hasAny(String entity) {
+        return timers.keySet().stream().anyMatch(key -> key.entity.equals(entity));
+    }
+
     List<Timer> all() {
         return List.copyOf(timers.values());
     }

@@ -9,6 +9,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.MessageBytes;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.entity.util.EntityName;
@@ -191,19 +192,19 @@ public final class Simulation {
             this.result = result;
         }
 
-        /** Returns the states of the entities of a type that have events and are not deleted, by id. */
+        /** Returns the states of the entities of a type that have events and are not deleted or expired, by id. */
         public <S extends Message> Map<String, S> states(EntityType<S, ?> type) {
             var states = new TreeMap<String, S>();
             forEach(type, (id, history) -> {
                 var pipeline = CommandPipeline.of(entity(type), id, LIMITS);
                 for (var event : history) pipeline.replay(event, pipeline.revision() + 1);
-                if (!pipeline.isDeleted())
+                if (!pipeline.isDeleted() && !pipeline.isExpired())
                     states.put(id, parse(type.initialState(), pipeline.state().toByteString()));
             });
             return states;
         }
 
-        /** Returns the events of the entities of a type by id, also those that were purged after a deletion. */
+        /** Returns the events of the entities of a type by id, also those that were removed. */
         public <E extends Message> Map<String, List<E>> events(EntityType<?, E> type) {
             var events = new TreeMap<String, List<E>>();
             forEach(
@@ -211,7 +212,7 @@ public final class Simulation {
                     (id, history) -> events.put(
                             id,
                             history.stream()
-                                    .filter(event -> !CommandPipeline.isTombstone(event))
+                                    .filter(event -> !OwnEvents.isOwn(event))
                                     .map(event -> parse(type.event(), event.getPayload()))
                                     .toList()));
             return events;

@@ -9,6 +9,7 @@ import dev.parvi.entity.CommandPipeline.Unreplayable;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.protobuf.EventRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,6 +51,9 @@ final class TestedHistory<S extends Message, E extends Message> {
 
     /** Decides the command on the live entity and on a restored copy. Both results must be equal. */
     Decided<E> decide(EntityCommand command, Instant now) {
+        age(now);
+        var expired = aged().ofExpiredKey(command, now);
+        if (expired.isPresent()) return new Decided<>(List.of(), expired.get());
         var second = toDecided(replayedFrom(0).decide(command, now));
         var decision = live.decide(command, now);
         var first = toDecided(decision);
@@ -59,6 +63,26 @@ final class TestedHistory<S extends Message, E extends Message> {
                     + "\nIt may depend only on its arguments; the time is context.time().");
         decision.fold(answer -> false, append -> stored.addAll(append.events()));
         return first;
+    }
+
+    /** Stores the checkpoint and the expiry that an idle entity gets up to this time. */
+    void age(Instant now) {
+        for (var due = aged().next(true); due.isPresent() && !due.get().time().isAfter(now); due = aged().next(true))
+            live.decide(due.get().command(type, id), due.get().time())
+                    .fold(answer -> false, append -> stored.addAll(append.events()));
+    }
+
+    private AgedHistory aged() {
+        return new AgedHistory(type, stored);
+    }
+
+    /** Returns the events of the entity's code that are still stored at this time. */
+    List<E> stored(Instant now) {
+        return toEvents(aged().stored(now));
+    }
+
+    boolean isExpired() {
+        return live.isExpired();
     }
 
     /** Replays all events from the start, and from several snapshots. */
@@ -103,7 +127,12 @@ final class TestedHistory<S extends Message, E extends Message> {
 
     private void replay(CommandPipeline<S, E> pipeline, EventRecord record, long revision) {
         try {
-            pipeline.replay(record, revision);
+            // A checkpoint would hide an event method that is not a pure function.
+            pipeline.replay(
+                    OwnEvents.isOwn(record)
+                            ? record
+                            : record.toBuilder().clearCheckpoint().build(),
+                    revision);
         } catch (Unreplayable unreplayable) {
             var failure = new AssertionError(unreplayable.getMessage() + "\n  event: "
                     + AssertionText.of(toEvent(record)) + "\n  state: " + AssertionText.of(pipeline.state()));
@@ -115,12 +144,14 @@ final class TestedHistory<S extends Message, E extends Message> {
     private Decided<E> toDecided(Decision decision) {
         return decision.fold(
                 answer -> new Decided<E>(List.of(), answer.outcome()),
-                append -> new Decided<E>(
-                        append.events().stream()
-                                .filter(record -> !CommandPipeline.isTombstone(record))
-                                .map(this::toEvent)
-                                .toList(),
-                        append.outcome()));
+                append -> new Decided<E>(toEvents(append.events()), append.outcome()));
+    }
+
+    private List<E> toEvents(List<EventRecord> records) {
+        return records.stream()
+                .filter(record -> !OwnEvents.isOwn(record))
+                .map(this::toEvent)
+                .toList();
     }
 
     @SuppressWarnings("unchecked")

@@ -60,6 +60,21 @@ class ForwardingStore implements DeliveryStore {
     }
 
     @Override
+    public CompletableFuture<Void> awaitFeed() {
+        return store.awaitFeed();
+    }
+
+    @Override
+    public CompletableFuture<Listing> list(String prefix, String cursor, int max) {
+        return store.list(prefix, cursor, max);
+    }
+
+    @Override
+    public boolean listsByPrefix() {
+        return store.listsByPrefix();
+    }
+
+    @Override
     public boolean isFeedPrompt() {
         return store.isFeedPrompt();
     }

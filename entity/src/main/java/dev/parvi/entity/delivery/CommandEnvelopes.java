@@ -7,6 +7,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.Origin;
 import dev.parvi.protobuf.CommandEnvelope;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.function.Function;
@@ -29,6 +30,7 @@ public final class CommandEnvelopes {
                 .setDeadlineMillis(command.deadline().toEpochMilli())
                 .setPrincipal(command.principal())
                 .setTrace(command.trace())
+                .setKeyMillis(command.keyTime().toEpochMilli())
                 .setNotBeforeMillis(command.notBefore().toEpochMilli());
         if (command.expectedRevision() != EntityCommand.ANY_REVISION)
             envelope.setExpectedRevision(command.expectedRevision());
@@ -39,7 +41,8 @@ public final class CommandEnvelopes {
 
     /** Returns the form in which a timer stores its command. */
     static ByteString ofTimer(EntityCommand command, long timeMillis, @Nullable CronTimes times) {
-        var envelope = of(command).toBuilder().clearDeadlineMillis().setNotBeforeMillis(timeMillis);
+        var envelope =
+                of(command).toBuilder().clearDeadlineMillis().clearKeyMillis().setNotBeforeMillis(timeMillis);
         if (times != null)
             envelope.setMethod(RECURRING)
                     .getRecurrenceBuilder()
@@ -57,6 +60,19 @@ public final class CommandEnvelopes {
                         .setMethod(stored.getRecurrence().getMethod())
                         .build()
                 : stored;
+    }
+
+    /** Returns the time for which the next attempt of a timer was scheduled, which may have been postponed since. It is 0 if it is unreadable. */
+    static long scheduledMillis(Schedule.Timer timer) {
+        try {
+            var stored = in(timer);
+            var times = timesOf(stored);
+            var first = Instant.ofEpochMilli(stored.getNotBeforeMillis());
+            return (times == null ? first : times.latest(first, Instant.ofEpochMilli(timer.timeMillis())))
+                    .toEpochMilli();
+        } catch (InvalidProtocolBufferException | IllegalArgumentException | DateTimeException damaged) {
+            return 0;
+        }
     }
 
     /** Returns the times of a command that recurs, or null. */
@@ -92,7 +108,8 @@ public final class CommandEnvelopes {
                     Instant.ofEpochMilli(envelope.getNotBeforeMillis()),
                     envelope.hasOrigin()
                             ? new Origin(envelope.getOrigin())
-                            : Origin.ofEarlierRelease(envelope.getIdempotencyKey()));
+                            : Origin.ofEarlierRelease(envelope.getIdempotencyKey()),
+                    Instant.ofEpochMilli(envelope.getKeyMillis()));
         } catch (InvalidProtocolBufferException damaged) {
             throw unreadable("the request is not a "
                     + method.request().getDescriptorForType().getFullName());

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +36,7 @@ final class CommandSender implements DeliveryClient {
     private final DeliveryContext context;
     private final StepLog steps;
     private final RecordedAnswers answers;
-    private final Supplier<Message> state;
+    private final PastStates states;
     private final DeliveryPlan plan;
     private final EntityCall.Scope scope;
     private final Queue<EntityCall> arrived = new ConcurrentLinkedQueue<>();
@@ -64,9 +63,9 @@ final class CommandSender implements DeliveryClient {
         this.host = host;
         this.activity = host.observer().onDelivery(event);
         this.context = new DeliveryContext(consumer, event, this, host.idBytesMax(), activity);
-        this.steps = new StepLog(host, consumer.name(), event, context::isForced);
+        this.steps = new StepLog(host, consumer.name(), context);
         this.answers = new RecordedAnswers(steps);
-        this.state = () -> states.after(event);
+        this.states = states;
         this.plan = new DeliveryPlan(context, steps, answers);
         this.scope = new EntityCall.Scope(host, context, steps, answers, plan, earlierRejections);
     }
@@ -116,7 +115,12 @@ final class CommandSender implements DeliveryClient {
 
     @Override
     public Message state() {
-        return state.get();
+        return states.after(context.stored());
+    }
+
+    @Override
+    public boolean followsRemovedEvents() {
+        return states.followsRemoved(context.stored());
     }
 
     /** Reports a rejection when the delivery ends: only then is it known whether the consumer awaits anything. Thread-safe. */

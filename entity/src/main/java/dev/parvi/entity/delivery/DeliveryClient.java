@@ -11,4 +11,9 @@ public interface DeliveryClient extends EntityClient {
 
     /** Returns the state of the entity just after the event. */
     Message state();
+
+    /** Returns whether the event before this one is no longer stored. */
+    default boolean followsRemovedEvents() {
+        return false;
+    }
 }

@@ -13,12 +13,15 @@ import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.lists.FieldConditions;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.protobuf.EventsRemoved;
+import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.Tombstone;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -56,6 +59,7 @@ public final class DeliveryContext implements EventContext {
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private volatile boolean hasAwaited;
     private volatile boolean isForced;
+    private volatile boolean startsFromState;
     private volatile @Nullable Message state;
 
     /** @param client gets each command once. The consumer's callbacks run on the threads that complete its futures */
@@ -115,7 +119,14 @@ public final class DeliveryContext implements EventContext {
 
     private Message message() throws InvalidProtocolBufferException {
         var event = stored.event();
-        if (CommandPipeline.isTombstone(event)) return Tombstone.getDefaultInstance();
+        var own = OwnEvents.kindOf(event);
+        // Consumers have handled a checkpoint before the events up to it are removed, so this one is new or was reset.
+        startsFromState = event.hasCheckpoint()
+                && !(own instanceof Expiry)
+                && !(consumer instanceof Purger)
+                && client.followsRemovedEvents();
+        if (startsFromState) return EventsRemoved.getDefaultInstance();
+        if (own != null) return own;
         if (!consumer.type().eventNames().contains(event.getType()))
             throw new IllegalStateException("this release cannot read the event");
         return MessageBytes.parse(consumer.type().event(), event.getPayload());
@@ -289,7 +300,8 @@ public final class DeliveryContext implements EventContext {
         if (command.method().isQuery())
             return client.ask(command.withKey("", false).withTrace(traceparent));
         var number = sentTo.merge(command.entity(), 1, Integer::sum) - 1;
-        return client.ask(keyed(command, keyOf(number, command)).withTrace(traceparent));
+        return client.ask(
+                keyed(command, keyOf(number, command)).withKeyTime(time()).withTrace(traceparent));
     }
 
     private CompletableFuture<CommandOutcome> reject(EntityCommand command, Rejection invalid) {
@@ -319,6 +331,15 @@ public final class DeliveryContext implements EventContext {
     /** Returns false if the consumer has chosen the key. */
     boolean hasDerivedKey(EntityCommand command) {
         return command.idempotencyKey().startsWith(key() + "/");
+    }
+
+    Logs.Entry stored() {
+        return stored;
+    }
+
+    /** Returns whether the consumer gets the state in place of the events up to this one. */
+    boolean startsFromState() {
+        return startsFromState;
     }
 
     ScheduledCommands scheduled() {

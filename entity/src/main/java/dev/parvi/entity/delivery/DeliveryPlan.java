@@ -24,6 +24,8 @@ final class DeliveryPlan {
     /** Whether such a reply shows that an earlier delivery has handled the event, with the steps that are recorded. */
     private boolean wasHandled;
 
+    private boolean hasExpired;
+
     DeliveryPlan(DeliveryContext context, StepLog steps, RecordedAnswers answers) {
         this.context = context;
         this.steps = steps;
@@ -38,6 +40,8 @@ final class DeliveryPlan {
     /** Starts to record intents. Returns false if they must wait, because they may replace steps of an earlier delivery. */
     boolean add(List<Intent> intents) {
         var mayAdd = mayAdd();
+        if (isRepetition()
+                && !unrecorded(intents.stream().map(Intent::step).toList()).isEmpty()) throw handledBefore();
         var possible = intents.stream()
                 .filter(intent -> mayAdd || steps.contains(intent.step()))
                 .toList();
@@ -46,6 +50,16 @@ final class DeliveryPlan {
                 possible.stream().mapToInt(Intent::answersBefore).max().orElseThrow();
         steps.add(unrecorded(possible.stream().map(Intent::step).toList()), answers.unstored(answersBefore));
         return true;
+    }
+
+    /** Returns whether the event has had its effects, although its steps may not show it. */
+    private boolean isRepetition() {
+        return hasExpired || steps.startsAgain();
+    }
+
+    /** Records that the event was handled, and that a reply to it has expired since. */
+    void onExpired() {
+        hasExpired = true;
     }
 
     private boolean mayAdd() {
@@ -84,8 +98,8 @@ final class DeliveryPlan {
                 && scheduled.steps(List.of()).isEmpty()) return true;
         if (!steps.isReady()) return false;
         var results = new ArrayList<>(answers.unstored(answers.count()));
-        if (wasHandled) throw handledBefore();
         var added = unrecorded(scheduled.steps(steps.recorded()));
+        if (wasHandled || hasExpired || steps.startsAgain() && !added.isEmpty()) throw handledBefore();
         if (!added.isEmpty() && !mayAdd()) throw differs(describe(added.get(0)));
         if (context.isForced()) missing().forEach(scheduled::withdraw);
         if (recordsChanges) results.addAll(scheduled.unrecorded(steps));
@@ -107,13 +121,13 @@ final class DeliveryPlan {
 
     /** An erased reply explains any difference, so the event needs no operator then. */
     private RuntimeException ended(String added, String detail) {
-        if (wasHandled) return handledBefore();
+        if (wasHandled || hasExpired) return handledBefore();
         var cause =
                 erased.isEmpty() ? "" : " after a command to " + erased + ", whose reply was removed with that entity";
         return Withheld.differing("it has " + added + cause + detail);
     }
 
-    private HandledBefore handledBefore() {
+    HandledBefore handledBefore() {
         return new HandledBefore(context.scheduled().changesAsIn(steps));
     }
 

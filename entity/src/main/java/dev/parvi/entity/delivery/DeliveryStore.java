@@ -46,6 +46,19 @@ public interface DeliveryStore extends Logs {
         return CompletableFuture.completedFuture(0L);
     }
 
+    /** Completes when the feed has every event that was stored before this call. */
+    CompletableFuture<Void> awaitFeed();
+
+    /**
+     * Lists the logs whose names have this prefix. Those that exist when the listing begins appear once.
+     *
+     * @param cursor empty for the first page, then {@link Listing#next}
+     */
+    CompletableFuture<Listing> list(String prefix, String cursor, int max);
+
+    /** Returns false if each listing reads the whole store, whatever its prefix is. */
+    boolean listsByPrefix();
+
     Schedule schedule();
 
     /** Appends an event to the log of the owner, and then changes its timers. Returns false, and changes nothing, if the append is fenced. */
@@ -63,6 +76,12 @@ public interface DeliveryStore extends Logs {
      * @param delayMillis how much longer than usual stored events may have been waiting until they are available
      */
     record Page(List<Entry> events, List<Entry> damaged, String next, boolean isLast, long delayMillis) {}
+
+    /** A log whose events up to {@code removed} are no longer stored. */
+    record Extent(String log, long head, long removed) {}
+
+    /** @param next empty after the last page */
+    record Listing(List<Extent> logs, String next) {}
 
     /** A cursor is not from this store, or the data after it no longer exists. */
     final class CursorLost extends RuntimeException {

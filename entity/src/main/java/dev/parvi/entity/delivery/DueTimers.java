@@ -339,7 +339,19 @@ final class DueTimers {
             command = sent;
             activity = host.observer()
                     .onTimer(timer, sent, now.millis() - sent.notBefore().toEpochMilli());
-            attempt = host.watch(host.client().ask(sent.withTrace(activity.traceparent())));
+            attempt = host.watch(ask(sent.withTrace(activity.traceparent())));
+        }
+
+        /** An expired key is the outcome only if the command was sent before. Otherwise the timer is just late. */
+        private CompletableFuture<CommandOutcome> ask(EntityCommand sent) {
+            return host.client()
+                    .ask(sent)
+                    .thenCompose(outcome -> !HandledMarks.isExpired(outcome)
+                            ? CompletableFuture.completedFuture(outcome)
+                            : HandledMarks.judge(host.store(), sent)
+                                    .thenCompose(verdict -> verdict.wasHandled()
+                                            ? CompletableFuture.completedFuture(outcome)
+                                            : ask(verdict.later())));
         }
 
         /** If another command has used the key, the timer has had its outcome before the event was delivered again. */

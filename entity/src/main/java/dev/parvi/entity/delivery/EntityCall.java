@@ -39,6 +39,9 @@ final class EntityCall {
     private final int answersBefore;
     private EntityCommand command;
     private @Nullable CompletableFuture<CommandOutcome> attempt;
+    /** Finds out why the key has expired. */
+    private @Nullable CompletableFuture<HandledMarks.Verdict> expiry;
+
     private int attempts;
     private long retryAt;
     private String problem = "";
@@ -67,7 +70,7 @@ final class EntityCall {
     }
 
     boolean isDue(Tick now) {
-        return attempt == null && retryAt <= now.uptime();
+        return attempt == null && expiry == null && retryAt <= now.uptime();
     }
 
     /** Returns the uptime at which the pause after a failed attempt ends, if there is one. */
@@ -137,7 +140,7 @@ final class EntityCall {
     }
 
     /**
-     * Gets the answer to a query. An entity that can be deleted stores its reply itself, under a key of this delivery, because a copy in the log of
+     * Gets the answer to a query. An entity whose data can be removed stores its reply itself, under a key of this delivery, because a copy in the log of
      * steps would outlive it.
      */
     private void ask(Tick now) {
@@ -150,9 +153,9 @@ final class EntityCall {
                         CompletableFuture.completedFuture(CommandPipeline.recorded(command, recorded.getReply())));
                 return;
             }
-            if (recorded != null) command = context.keyed(command, recorded.getReplyKey());
-            else if (command.type().deletion().isPresent())
-                command = context.keyed(command, context.key() + "/?" + question + "/" + now.millis());
+            var key = recorded != null ? recorded.getReplyKey() : context.key() + "/?" + question + "/" + now.millis();
+            if (recorded != null || Purger.isNeededFor(command.type()))
+                command = context.keyed(command, key).withKeyTime(context.time());
         }
         send(now);
     }
@@ -185,10 +188,15 @@ final class EntityCall {
     /** Takes the result of an attempt that has ended. Returns it if it is the outcome, which the consumer has yet to get. */
     @Nullable
     CommandOutcome outcome(Tick now) {
+        if (expiry != null && expiry.isDone()) onExpired(expiry, now);
         if (attempt == null || !attempt.isDone()) return null;
         var outcome = attempt.exceptionally(failure -> new OutcomeUnknown(failure.toString()))
                 .join();
         attempt = null;
+        if (HandledMarks.isExpired(outcome)) {
+            expiry = scope.host.watch(HandledMarks.judge(scope.host.store(), command));
+            return null;
+        }
         var verdict = RetryPolicy.of(command, outcome);
         if (verdict == RetryPolicy.Verdict.FINAL) onOutcome(outcome);
         else if (verdict == RetryPolicy.Verdict.FAILED) onFailed((Rejection) outcome);
@@ -197,6 +205,30 @@ final class EntityCall {
             retryAt = now.after(RetryPolicy.pause(attempts));
         }
         return verdict == RetryPolicy.Verdict.FINAL ? outcome : null;
+    }
+
+    private void onExpired(CompletableFuture<HandledMarks.Verdict> judged, Tick now) {
+        expiry = null;
+        problem = describe() + ": its key has expired";
+        if (judged.isCompletedExceptionally()) {
+            retryAt = now.after(RetryPolicy.pause(attempts));
+            return;
+        }
+        var verdict = judged.join();
+        if (command.method().isQuery()) askAgain(verdict);
+        else if (verdict.wasHandled()) throw scope.plan.handledBefore();
+        // The outcome of a key that the consumer has chosen may have been that of another event.
+        else if (!context.hasDerivedKey(command) && scope.steps.isMissing(step()) && !context.isForced())
+            throw new Withheld(
+                    "the key of " + describe() + " has expired, and an earlier delivery may have executed it");
+        else command = verdict.later();
+    }
+
+    /** A consumer that rebuilds a view needs an answer. It may differ from the removed one, so it must not lead to other steps. */
+    private void askAgain(HandledMarks.Verdict verdict) {
+        var isLost = isAnswerRecorded && verdict.wasHandled();
+        if (isLost) scope.plan.onExpired();
+        command = isLost ? command.withKey("", false) : verdict.later();
     }
 
     private void onOutcome(CommandOutcome outcome) {

@@ -2,7 +2,7 @@ package dev.parvi.entity.delivery;
 
 import java.util.List;
 
-/** Ends a delivery that lacks a purged reply. The purge has waited until the event was handled, so it only remains to repeat its changes of timers. */
+/** Ends a delivery that lacks a removed reply. The removal has waited until the event was handled, so it only remains to repeat its changes of timers. */
 final class HandledBefore extends RuntimeException {
     private final transient List<Schedule.Change> timers;
 

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Computes the states that entities had after the events that one worker delivers. Thread-safe; its methods block. */
 final class PastStates {
@@ -20,6 +21,7 @@ final class PastStates {
     private static final CommandPipeline.Limits NO_OUTCOMES = new CommandPipeline.Limits(2, Duration.ofSeconds(1));
 
     private final WorkerHost host;
+    private final AtomicBoolean hasReportedRemoval = new AtomicBoolean();
 
     /** The last state of recent entities, so that their next events need no read. A thread removes the one that it uses. */
     private final Map<String, SoftReference<CommandPipeline<?, ?>>> kept =
@@ -29,15 +31,29 @@ final class PastStates {
         this.host = host;
     }
 
+    /** Returns whether the event before this one is no longer stored. Reports the first such event. */
+    boolean followsRemoved(Logs.Entry event) {
+        var before = event.revision() - 1;
+        var isRemoved = before > 0
+                && await(host.store().read(event.log(), before, before, 1)).isEmpty();
+        if (isRemoved && !hasReportedRemoval.getAndSet(true))
+            host.observer()
+                    .warn("starts from the state of " + event.log() + " at revision " + event.shownRevision()
+                            + ", because earlier events were removed; so it may for other entities");
+        return isRemoved;
+    }
+
     Message after(Logs.Entry event) {
         var name = event.log();
         var reference = kept.remove(name);
         var pipeline = reference == null ? null : reference.get();
         if (pipeline == null || pipeline.revision() > event.revision() || pipeline.revision() < event.revision() - PAGE)
             pipeline = restore(event);
-        while (pipeline.revision() < event.revision() - 1) {
+        while (pipeline.revision() < event.revision() - 1 && !event.event().hasCheckpoint()) {
             var page = await(host.store().read(name, pipeline.revision() + 1, event.revision() - 1, PAGE));
-            if (page.isEmpty() || page.get(0).revision() != pipeline.revision() + 1)
+            if (page.isEmpty()
+                    || page.get(0).revision() != pipeline.revision() + 1
+                            && !page.get(0).event().hasCheckpoint())
                 throw new IllegalStateException(
                         "the state is not known, because the events before this one are no longer stored");
             for (var earlier : page) replay(earlier, pipeline);
@@ -51,7 +67,7 @@ final class PastStates {
     private CommandPipeline<?, ?> restore(Logs.Entry event) {
         var name = EntityName.parse(event.log());
         var pipeline = CommandPipeline.of(Objects.requireNonNull(host.entity(name.type())), name.id(), NO_OUTCOMES);
-        if (event.revision() > 1)
+        if (event.revision() > 1 && !event.event().hasCheckpoint())
             await(host.snapshot(event.log(), event.revision()))
                     .ifPresent(snapshot -> pipeline.restore(snapshot.toBuilder()
                             .clearOutcomes()

@@ -5,12 +5,13 @@ import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.EntityName;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The built-in consumer that removes the data of deleted entities of one type. It holds a tombstone, like an event that has failed, until no other
+ * The built-in consumer that removes the data of deleted and expired entities of one type, and what they have erased. It holds the event, like one that has failed, until no other
  * consumer needs the data. So operators see what delays a purge, and can force it.
  */
 public final class Purger<E extends Message> extends EventConsumer<E> {
@@ -20,6 +21,11 @@ public final class Purger<E extends Message> extends EventConsumer<E> {
     public Purger(EntityType<?, E> type, DeliveryStore store) {
         this.type = type;
         this.store = store;
+    }
+
+    /** Returns whether the type needs a purger. */
+    public static boolean isNeededFor(EntityType<?, ?> type) {
+        return type.deletion().isPresent() || type.retention().isDeclared();
     }
 
     /** Returns the name of the purger of a type. Other consumers cannot have it. */
@@ -33,9 +39,11 @@ public final class Purger<E extends Message> extends EventConsumer<E> {
         return new Purge(store, entityType, entity, tombstone).isUnused();
     }
 
-    /** A purger receives only tombstones, so that no other event can hold it up. */
+    /** A purger receives only the events that make it remove something, so that no other event can hold it up. */
     static boolean concerns(EventConsumer<?> consumer, Logs.Entry event) {
-        return !(consumer instanceof Purger) || CommandPipeline.isTombstone(event.event());
+        return !(consumer instanceof Purger)
+                || CommandPipeline.isTombstone(event.event())
+                || OwnEvents.forgets(event.event(), event.revision());
     }
 
     @Override
@@ -49,7 +57,18 @@ public final class Purger<E extends Message> extends EventConsumer<E> {
     }
 
     @Override
-    protected void accept(E event, EventContext context) {}
+    protected void accept(E event, EventContext context) {
+        entityExpired(context);
+    }
+
+    /** While an event is held, the later ones of its entity are read from the history, so this may be any event. */
+    @Override
+    protected void entityExpired(EventContext context) {
+        var delivery = (DeliveryContext) context;
+        var event = delivery.stored();
+        if (OwnEvents.forgets(event.event(), event.revision()))
+            context.await(new Erasure(store, event.log(), event.revision(), delivery.isForced()).run());
+    }
 
     @Override
     protected void deleted(EventContext context) {

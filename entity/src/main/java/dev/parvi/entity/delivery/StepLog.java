@@ -1,6 +1,5 @@
 package dev.parvi.entity.delivery;
 
-import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.PlannedStep;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +24,9 @@ public final class StepLog {
     /** The start of the names of these logs. Entity types cannot have such a name. */
     public static final String PREFIX = ".steps/";
 
+    /** Follows the revision in the key of an entry if the consumer got the state in place of the event. */
+    static final String OF_START = "s";
+
     /** Stores limit an append. */
     private static final int APPENDED_MAX = 1_000;
 
@@ -33,9 +34,7 @@ public final class StepLog {
 
     private final WorkerHost host;
     private final String log;
-    private final String revision;
-    private final boolean isTombstone;
-    private final BooleanSupplier isForced;
+    private final DeliveryContext context;
     private final Set<PlannedStep> recorded = new LinkedHashSet<>();
 
     /** The steps of other deliveries that this one has not repeated yet. */
@@ -48,13 +47,16 @@ public final class StepLog {
     private @Nullable CompletableFuture<Runnable> request;
     private long head = -1;
     private boolean isRenumbered;
+    private boolean hasOtherEntries;
 
-    StepLog(WorkerHost host, String consumer, Logs.Entry event, BooleanSupplier isForced) {
-        this.isForced = isForced;
+    StepLog(WorkerHost host, String consumer, DeliveryContext context) {
         this.host = host;
-        this.log = name(consumer, event.log());
-        this.revision = Long.toString(event.shownRevision());
-        this.isTombstone = CommandPipeline.isTombstone(event.event());
+        this.log = name(consumer, context.stored().log());
+        this.context = context;
+    }
+
+    private String key() {
+        return context.revision() + (context.startsFromState() ? OF_START : "");
     }
 
     static String name(String consumer, String entity) {
@@ -82,18 +84,27 @@ public final class StepLog {
                         .thenApply(found -> () -> onRead(stored, found)));
     }
 
-    /** A replaced worker may still deliver an event that was purged with its steps. Those of the tombstone remain. */
+    /** A replaced worker may still deliver an event that was removed with its steps. Events are removed first, so they are read last. */
     private CompletableFuture<List<Logs.Entry>> find(long stored) {
+        var event = context.stored();
         return host.store()
-                .find(log, revision, stored)
-                .thenCompose(found -> isTombstone || isForced.getAsBoolean()
+                .find(log, key(), stored)
+                .thenCompose(found -> context.isForced()
                         ? CompletableFuture.completedFuture(found)
-                        : host.store().read(log, 1, 1, 1).thenApply(first -> {
-                            if (first.isEmpty())
-                                throw new Withheld(
-                                        "the record of earlier deliveries was purged with the deleted entity");
-                            return found;
-                        }));
+                        : isStored(log, 1)
+                                .thenCompose(isWhole -> isWhole
+                                        ? CompletableFuture.completedFuture(true)
+                                        : isStored(event.log(), event.revision()))
+                                .thenApply(isKnown -> {
+                                    if (!isKnown)
+                                        throw new Withheld(
+                                                "the record of earlier deliveries was purged with the event");
+                                    return found;
+                                }));
+    }
+
+    private CompletableFuture<Boolean> isStored(String name, long place) {
+        return host.store().read(name, place, place, 1).thenApply(read -> !read.isEmpty());
     }
 
     /** Removes the steps of the events before the tombstone with this shown revision, which can still be delivered again. */
@@ -110,6 +121,7 @@ public final class StepLog {
 
     private void onRead(long stored, List<Logs.Entry> found) {
         head = stored;
+        hasOtherEntries = stored > found.size();
         results.clear();
         for (var entry : found) {
             var planned = entry.payload(PlannedSteps.getDefaultInstance());
@@ -130,6 +142,16 @@ public final class StepLog {
 
     boolean contains(PlannedStep step) {
         return recorded.contains(step);
+    }
+
+    /** Returns whether the consumer gets the state of an entity whose events it has had with steps, which must not take effect a second time. */
+    boolean startsAgain() {
+        return context.startsFromState() && hasOtherEntries;
+    }
+
+    /** Returns whether another delivery has stored a step that this one has not completed. */
+    boolean isMissing(PlannedStep step) {
+        return missing.contains(step);
     }
 
     /** Returns whether the numbers in the keys of commands may differ from their order. */
@@ -158,7 +180,7 @@ public final class StepLog {
      * Starts to store results and then steps, or the first of them. If another delivery has stored some meanwhile, the log is read again instead.
      */
     void add(List<PlannedStep> steps, List<StepResult> added) {
-        var entry = PlannedSteps.newBuilder().setRenumbered(isForced.getAsBoolean());
+        var entry = PlannedSteps.newBuilder().setRenumbered(context.isForced());
         var bytes = 0;
         for (var result : added) {
             bytes += result.getSerializedSize();
@@ -168,7 +190,7 @@ public final class StepLog {
         if (entry.getResultsCount() == added.size())
             entry.addAllSteps(steps.subList(0, Math.min(steps.size(), APPENDED_MAX)));
         var event = Logs.event(entry.build())
-                .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey(revision))
+                .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey(key()))
                 .build();
         request = host.watch(host.store().append(log, head, List.of(event)).thenApply(isStored -> () -> {
             head = isStored ? head + 1 : -1;

@@ -4,7 +4,7 @@ package dev.parvi.entity.delivery;
 public final class Withheld extends RuntimeException {
     private static final String DIFFERS = "the delivery differs";
 
-    Withheld(String sentence) {
+    public Withheld(String sentence) {
         super(sentence, null, false, false);
     }
 

@@ -46,6 +46,9 @@ final class FinalOutcomes<P> {
     /** Null until it is needed, and after a failed read. */
     private @Nullable OutcomeLog log;
 
+    /** The log is read again after each erasure or expiry, whose purge appends to it. */
+    private long forgotten;
+
     private boolean isBusy;
 
     FinalOutcomes(Sequencer<P> sequencer, Owner<P> owner, CommandPipeline<?, ?> pipeline) {
@@ -79,6 +82,8 @@ final class FinalOutcomes<P> {
     private void nextRound() {
         isBusy = !waiting.isEmpty();
         if (!isBusy) return;
+        if (forgotten != pipeline.forgotten()) log = null;
+        forgotten = pipeline.forgotten();
         if (log == null) owner.when(OutcomeLog.read(owner.logs(), owner.entity()), (read, failure) -> onRead(read));
         else sequencer.whenStored(this::lookUp);
     }
@@ -137,9 +142,10 @@ final class FinalOutcomes<P> {
         var withEvents = remembered.isEmpty() && (pipeline.isDeleted() || pipeline.mayHaveForgotten(command.again()))
                 ? owner.archive().find(owner.entity(), command.idempotencyKey(), command.origin())
                 : CompletableFuture.completedFuture(remembered);
-        return Objects.requireNonNull(log)
+        var stored = Objects.requireNonNull(log)
                 .find(command)
                 .thenCombine(withEvents, (first, second) -> first.or(() -> second));
+        return sequencer.orRemoved(command, stored);
     }
 
     private void decide(List<Optional<OutcomeRecord>> found) {

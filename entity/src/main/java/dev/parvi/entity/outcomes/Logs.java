@@ -2,9 +2,11 @@ package dev.parvi.entity.outcomes;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.OutcomeRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,7 +32,7 @@ public interface Logs {
     /** Stores all events or none. Returns false if the head is not the expected one. After a failure, they may still be stored. */
     CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events);
 
-    /** Removes the events up to this revision, and all snapshots. The head remains. */
+    /** Removes the events and snapshots up to this revision. The head remains. */
     CompletableFuture<Void> erase(String log, long revision);
 
     /** Returns an event with one of Parvi's own messages. */
@@ -38,6 +40,15 @@ public interface Logs {
         return EventRecord.newBuilder()
                 .setType(payload.getDescriptorForType().getFullName())
                 .setPayload(payload.toByteString());
+    }
+
+    /** Returns the outcomes that these entries have. */
+    static List<OutcomeRecord> outcomesOf(List<Entry> entries) {
+        return entries.stream()
+                .map(Entry::event)
+                .filter(EventRecord::hasOutcome)
+                .map(EventRecord::getOutcome)
+                .toList();
     }
 
     /** A failure of {@link #read} that no later attempt repairs. */
@@ -50,6 +61,10 @@ public interface Logs {
         /** Returns the revision that clients, consumers and other systems see. */
         public long shownRevision() {
             return Generations.shown(revision, event.getGeneration());
+        }
+
+        public boolean isTombstone() {
+            return CommandPipeline.isTombstone(event);
         }
 
         /** Returns whether the event has a message of this type. */

@@ -45,11 +45,12 @@ public final class RetryPolicy {
 
     /**
      * Returns whether an earlier attempt that got no answer may still be executed after this rejection of a client's command, which is not stored.
-     * No command is executed after a deletion, or with a key that another one has used.
+     * No command is executed after a deletion, or with a key that has expired or that another one has used.
      */
     public static boolean mayBeOvertaken(EntityCommand command, Rejection rejection) {
         return !command.method().isQuery()
                 && rejection.code() != Rejection.Code.KEY_REUSED
+                && rejection.code() != Rejection.Code.KEY_EXPIRED
                 && rejection.code() != Rejection.Code.DELETED;
     }
 

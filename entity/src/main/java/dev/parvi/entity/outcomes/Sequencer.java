@@ -2,8 +2,10 @@ package dev.parvi.entity.outcomes;
 
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.ArrayDeque;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class Sequencer<P> {
     /** The maximum number of commands that wait for reads of the store. The entity asks further callers to retry. */
     static final int WAITING_MAX = 1_000;
+
+    private static final NotServing BEHIND = new NotServing("the store has events that this copy of the entity lacks");
 
     private final Owner<P> owner;
     private final CommandPipeline<?, ?> pipeline;
@@ -52,9 +57,15 @@ public final class Sequencer<P> {
     /** Takes a command or query. The owner gets exactly one answer or refusal for it, unless it is abandoned. */
     public void submit(P pending) {
         var command = owner.command(pending);
-        if (command.hasFinalOutcome()) finalOutcomes().submit(pending);
-        else if (lookUpsCount > 0 && lookUps().containsKey(key(pending)) || pipeline.mayHaveForgotten(command))
-            lookUp(pending);
+        if (OwnEvents.isCommand(command)
+                && command.expectedRevision() > pipeline.version().shownRevision()) {
+            // This revision was read from the store, and an idle entity gets no command whose append would be fenced.
+            owner.refuse(pending, BEHIND);
+            owner.fail(BEHIND);
+        } else if (command.hasFinalOutcome()) finalOutcomes().submit(pending);
+        else if (lookUpsCount > 0 && lookUps().containsKey(key(pending))
+                || pipeline.mayHaveForgotten(command)
+                || pipeline.mayHaveRemoved(command, owner::now)) lookUp(pending);
         else decide(pending);
     }
 
@@ -113,9 +124,22 @@ public final class Sequencer<P> {
         lookUpsCount++;
         if (same.size() > 1) return;
         var command = owner.command(pending);
-        whenStored(() -> owner.when(
-                owner.archive().find(owner.entity(), command.idempotencyKey(), command.origin()),
-                (found, failure) -> onFound(key, found)));
+        var mayBeStored = pipeline.mayHaveForgotten(command);
+        whenStored(() -> {
+            var stored = mayBeStored
+                    ? owner.archive().find(owner.entity(), command.idempotencyKey(), command.origin())
+                    : CompletableFuture.completedFuture(Optional.<OutcomeRecord>empty());
+            owner.when(orRemoved(command, stored), (found, failure) -> onFound(key, found));
+        });
+    }
+
+    /** Returns what a removal has left of the command's outcome, if the search for it finds none. */
+    CompletableFuture<Optional<OutcomeRecord>> orRemoved(
+            EntityCommand command, CompletableFuture<Optional<OutcomeRecord>> search) {
+        if (!pipeline.mayHaveRemoved(command, owner::now)) return search;
+        var logs = owner.logs();
+        var now = owner.now();
+        return search.thenCompose(found -> found.isPresent() ? search : RemovalLog.find(logs, command, now));
     }
 
     /** @param found null if the look-up has failed */
@@ -125,7 +149,7 @@ public final class Sequencer<P> {
                 && found.get().getRevision() > pipeline.version().shownRevision()
                 && lookUps().containsKey(key)) {
             // An append of an earlier owner, whose answer was lost, has arrived after the recovery.
-            owner.fail(new NotServing("the store has events that this copy of the entity lacks"));
+            owner.fail(BEHIND);
             return;
         }
         var same = lookUps().remove(key);

@@ -17,6 +17,8 @@ import java.util.List;
  *     entity, which continues from a revision
  * @param unreadable fields that are missing from {@code value} because they have no JSON form, such as a time in the year 50000, with the
  *     reason. Usually empty
+ * @param isExpired whether the idle entity returned to its initial state. No case is set then
+ * @param followsRemoved whether the event before this one was removed. A subscriber that lacks it must start again from a query
  */
 public record Event<E>(
         String id,
@@ -28,9 +30,26 @@ public record Event<E>(
         boolean isHidden,
         boolean isDeleted,
         String cursor,
-        List<String> unreadable) {
+        List<String> unreadable,
+        boolean isExpired,
+        boolean followsRemoved) {
     public Event {
         unreadable = List.copyOf(unreadable);
+    }
+
+    /** Creates an event of an entity without retention. */
+    public Event(
+            String id,
+            long revision,
+            Instant time,
+            String method,
+            String traceparent,
+            E value,
+            boolean isHidden,
+            boolean isDeleted,
+            String cursor,
+            List<String> unreadable) {
+        this(id, revision, time, method, traceparent, value, isHidden, isDeleted, cursor, unreadable, false, false);
     }
 
     /** Creates an event without unreadable fields. */

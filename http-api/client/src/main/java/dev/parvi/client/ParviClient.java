@@ -84,8 +84,8 @@ public final class ParviClient implements AutoCloseable {
      */
     public <R extends Message> Command<R> command(
             String type, String id, String method, Message request, R replyPrototype) {
-        return new Command<>(call(path(type, id, method), request, replyPrototype)
-                .withKey(UUID.randomUUID().toString()));
+        return new Command<>(
+                call(path(type, id, method), request, replyPrototype).withKey(newKey()));
     }
 
     /**
@@ -100,8 +100,7 @@ public final class ParviClient implements AutoCloseable {
 
     /** Creates a command with a custom path. Throws an {@link IllegalArgumentException} if the request does not match the path. */
     public <R extends Message> Command<R> command(Path path, String id, Message request, R replyPrototype) {
-        return new Command<>(path.call(this, id, request, replyPrototype)
-                .withKey(UUID.randomUUID().toString()));
+        return new Command<>(path.call(this, id, request, replyPrototype).withKey(newKey()));
     }
 
     /** Creates a query with a custom path. Throws an {@link IllegalArgumentException} if the request does not match the path. */
@@ -124,7 +123,7 @@ public final class ParviClient implements AutoCloseable {
                         options.timeout(),
                         answer -> nothing,
                         null)
-                .withKey(UUID.randomUUID().toString()));
+                .withKey(newKey()));
     }
 
     /** Creates a query for the outcome of the command with this idempotency key. */
@@ -169,6 +168,13 @@ public final class ParviClient implements AutoCloseable {
     /** Returns a list of all entities of a type, to which conditions can be added. Sends no request. */
     public EntityList<Empty> list(String type) {
         return new EntityList<>(this, "/" + encoded("type", type), List.of(), Empty.getDefaultInstance());
+    }
+
+    /** Returns a UUID of version 7 (RFC 9562). Its time lets an entity refuse a retry whose outcome it has removed. */
+    private static String newKey() {
+        var random = UUID.randomUUID();
+        var high = System.currentTimeMillis() << 16 | 0x7000 | random.getMostSignificantBits() & 0xfff;
+        return new UUID(high, random.getLeastSignificantBits()).toString();
     }
 
     /** Closes the client. Streams end with an error, and open calls are not completed normally. */

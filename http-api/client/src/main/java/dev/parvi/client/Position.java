@@ -122,7 +122,9 @@ interface Position<E> {
                     NodeJson.flag(json, "hidden"),
                     NodeJson.flag(json, "deleted"),
                     cursor,
-                    unreadable);
+                    unreadable,
+                    NodeJson.flag(json, "expired"),
+                    NodeJson.flag(json, "earlierRemoved"));
         }
 
         /** An unreadable event, for example with an {@code Any} of an unknown type, must not end the stream. */

@@ -103,6 +103,8 @@ final class RetryingCall<R> {
      * belongs to another command, because that follows from stored data.
      */
     private void onRefusal(AttemptResponse answer) {
+        // An earlier call with this key may have been executed.
+        isUnknown |= latest.code().equals("key-expired");
         var otherwise = call.otherwise();
         if (otherwise != null && latest.code().equals("unknown-key"))
             complete(new Reply<>(otherwise, answer.revision(), "", false));
@@ -140,7 +142,11 @@ final class RetryingCall<R> {
         fail(
                 isUnknown && !call.isQuery()
                         ? new OutcomeUnknownException(
-                                description() + "; it may have been executed, send it again with the key " + call.key(),
+                                description()
+                                        + (latest.code().equals("key-expired")
+                                                ? ""
+                                                : "; it may have been executed, send it again with the key "
+                                                        + call.key()),
                                 latest,
                                 call.key())
                         : new NotServingException(description() + "; nothing was stored", latest, call.key()));

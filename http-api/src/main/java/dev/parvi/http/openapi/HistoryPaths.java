@@ -4,6 +4,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EntityType.Method;
 import dev.parvi.http.openapi.HttpContract.Call;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Describes the paths for the events of one entity and of all entities of a type. */
 final class HistoryPaths {
@@ -16,6 +17,7 @@ final class HistoryPaths {
     private static final String EVENT = "event";
     private static final String HIDDEN = "hidden";
     private static final String DELETED = "deleted";
+    private static final String EXPIRED = "expired";
     static final String UNREADABLE = "unreadable";
 
     private final Components components;
@@ -176,7 +178,9 @@ final class HistoryPaths {
                         events.ofFilled(type.event().getDescriptorForType())
                                 .put("description", "The event without its private fields."))
                 .put(UNREADABLE, unreadable(EVENT))
-                .put(DELETED, deleted())
+                .put(
+                        DELETED,
+                        flag("True, instead of `event`, if this command deleted the entity with all earlier events."))
                 .put(
                         HIDDEN,
                         new JsonObject()
@@ -184,21 +188,32 @@ final class HistoryPaths {
                                 .put(
                                         "description",
                                         "True, instead of `method` and `event`, if the whole event is private."));
+        var hasRetention = type.retention().isDeclared();
+        if (hasRetention)
+            properties
+                    .put(EXPIRED, flag("True, instead of `event`, if the idle entity returned to its initial state."))
+                    .put(
+                            "earlierRemoved",
+                            flag(
+                                    "True if the event before this one was removed. Start again from a query if you lack it."));
         return new JsonObject()
                 .put("type", "object")
                 .put("properties", properties)
                 .put("required", List.of("revision", "time"))
                 .put("dependentRequired", together())
-                .put("dependentSchemas", new JsonObject().put(METHOD, caused()).put(HIDDEN, alone()));
+                .put(
+                        "dependentSchemas",
+                        new JsonObject().put(METHOD, caused(hasRetention)).put(HIDDEN, alone()));
     }
 
     private static JsonObject together() {
         return new JsonObject().put(EVENT, List.of(METHOD)).put(DELETED, List.of(METHOD));
     }
 
-    /** A command either causes an event or deletes the entity. */
-    private static JsonObject caused() {
-        return new JsonObject().put("oneOf", List.of(with(EVENT), with(DELETED)));
+    /** A command either causes an event or ends the entity. */
+    private static JsonObject caused(boolean mayExpire) {
+        var kinds = mayExpire ? Stream.of(EVENT, DELETED, EXPIRED) : Stream.of(EVENT, DELETED);
+        return new JsonObject().put("oneOf", kinds.map(HistoryPaths::with).toList());
     }
 
     /** Lists the required field among the properties too, because linters look for it there. */
@@ -213,12 +228,8 @@ final class HistoryPaths {
         return new JsonObject().put("propertyNames", new JsonObject().put("not", visible));
     }
 
-    private static JsonObject deleted() {
-        return new JsonObject()
-                .put("type", "boolean")
-                .put(
-                        "description",
-                        "True, instead of `event`, if this command deleted the entity with all earlier events.");
+    private static JsonObject flag(String description) {
+        return new JsonObject().put("type", "boolean").put("description", description);
     }
 
     static JsonObject unreadable(String of) {

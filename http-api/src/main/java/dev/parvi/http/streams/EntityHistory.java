@@ -45,7 +45,7 @@ public interface EntityHistory {
 
     /**
      * Returns the outcome of the command with this key, or an empty result if none is stored. Outcomes of acknowledged commands with events
-     * are available as long as the last of their events is stored.
+     * are available as long as the last of their events is stored. Fails with a {@link Rejection} if the key has expired.
      */
     CompletableFuture<Optional<PastCommand>> outcome(EntityType<?, ?> type, String id, String key);
 
@@ -90,7 +90,10 @@ public interface EntityHistory {
      * @param time the wall-clock time at which its command was accepted
      * @param method the rpc that caused it
      * @param traceparent the W3C trace context of the request that caused it; empty if it was not traced
-     * @param event null if this release cannot read it; a {@link dev.parvi.protobuf.Tombstone} if it deleted the entity
+     * @param event null if this release cannot read it; a {@link dev.parvi.protobuf.Tombstone} if it deleted the entity, and
+     *     likewise the other {@link dev.parvi.entity.OwnEvents}
+     * @param forgets whether the entity has forgotten all earlier events with this one
+     * @param followsRemoved whether retention or an erasure has removed the event before this one, which the reader may not have got
      */
     record PastEvent(
             String id,
@@ -98,7 +101,15 @@ public interface EntityHistory {
             Instant time,
             String method,
             String traceparent,
-            @Nullable Message event) {}
+            @Nullable Message event,
+            boolean forgets,
+            boolean followsRemoved) {
+        /** Creates an event of an entity that has removed none. */
+        public PastEvent(
+                String id, long revision, Instant time, String method, String traceparent, @Nullable Message event) {
+            this(id, revision, time, method, traceparent, event, false, false);
+        }
+    }
 
     /**
      * A page of events of a type.

@@ -3,6 +3,7 @@ package dev.parvi.http.streams;
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Futures;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -67,12 +68,17 @@ public final class EventStreams {
         if (query.isFeed())
             return search(query.type(), query.cursor(), max, System.nanoTime() + SEARCH_MAX.toNanos())
                     .thenApply(changes -> text.page(changes.events(), changes.next(), true, isGap(changes)));
-        return history.read(query.type(), query.id(), query.after(), max).thenApply(events -> {
+        return read(query, max).thenApply(events -> {
             var last = events.isEmpty()
                     ? query.after()
                     : events.get(events.size() - 1).revision();
             return text.page(events, Long.toString(last), false, false);
         });
+    }
+
+    private CompletableFuture<List<EntityHistory.PastEvent>> read(HistoryQuery query, int max) {
+        return history.read(query.type(), query.id(), query.after(), max)
+                .thenApply(events -> HistoryGap.requireNone(query.after(), events));
     }
 
     /** Skips the parts of the feed that have only events of other types. */
@@ -92,7 +98,8 @@ public final class EventStreams {
 
     /** Completes if a stream can start; fails like {@link #page}. */
     public CompletableFuture<Void> check(HistoryQuery query) {
-        if (!query.isFeed()) return CompletableFuture.completedFuture(null);
+        var mayHaveGap = query.after() > 0 && query.type().retention().isDeclared();
+        if (!query.isFeed()) return mayHaveGap ? read(query, 1).thenAccept(events -> {}) : Futures.done();
         return changes(query.type(), query.cursor(), 1).thenAccept(changes -> {});
     }
 
@@ -136,7 +143,7 @@ public final class EventStreams {
             var frames = Source.unfoldAsync(after, last -> {
                 var unsent = first.getAndSet(ByteString.emptyByteString());
                 return unsent.isEmpty()
-                        ? follower.next(last).thenApply(EventStreams::chunk)
+                        ? follower.next(last).thenApply(next -> chunk(last, next))
                         : CompletableFuture.completedFuture(Optional.of(Pair.create(last, unsent)));
             });
             return new Opened(frames, () -> leave(type, id, follower));
@@ -176,8 +183,9 @@ public final class EventStreams {
                 .keepAlive(settings.heartbeat(), EventText::heartbeat);
     }
 
-    private static Optional<Pair<Long, ByteString>> chunk(List<Follower.Frame> frames) {
-        if (frames.isEmpty()) return Optional.empty();
+    /** A stream ends before a gap. Its client connects again, and gets the reason then. */
+    private static Optional<Pair<Long, ByteString>> chunk(long after, List<Follower.Frame> frames) {
+        if (frames.isEmpty() || after > 0 && frames.get(0).followsRemoved()) return Optional.empty();
         var bytes = ByteString.emptyByteString();
         for (var frame : frames) bytes = bytes.concat(frame.bytes());
         return Optional.of(Pair.create(frames.get(frames.size() - 1).revision(), bytes));

@@ -2,6 +2,8 @@ package dev.parvi.http.streams;
 
 import com.google.protobuf.Message;
 import dev.parvi.http.streams.EntityHistory.PastEvent;
+import dev.parvi.protobuf.Expiry;
+import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.Tombstone;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -90,11 +92,15 @@ final class EventText {
             into.ascii(",");
         }
         into.ascii("\"revision\":\"" + event.revision() + "\",\"time\":\"" + event.time() + "\"");
+        if (event.followsRemoved()) into.ascii(",\"earlierRemoved\":true");
         var shown = event.event();
         if (shown instanceof Tombstone) {
             cause(event, into);
             into.ascii(",\"deleted\":true}");
-        } else if (shown == null || !PublicView.shows(shown)) {
+        } else if (shown instanceof Expiry) {
+            cause(event, into);
+            into.ascii(",\"expired\":true}");
+        } else if (shown == null || shown instanceof IdleEntity || !PublicView.shows(shown)) {
             into.ascii(",\"hidden\":true}");
         } else {
             cause(event, into);

@@ -80,7 +80,9 @@ final class Follower {
             if (isOver) return CompletableFuture.completedFuture(List.of());
             if (head == UNKNOWN || after >= head) return await(after);
             var first = latest.peekFirst();
-            if (first != null && after + 1 >= first.revision) return CompletableFuture.completedFuture(behind(after));
+            // A stream that has the revision before a gap must not get the frame that reports the gap.
+            if (first != null && after + (first.followsRemoved ? 0 : 1) >= first.revision)
+                return CompletableFuture.completedFuture(behind(after));
         }
         return history.read(type, id, after, READ_MAX).thenCompose(events -> {
             if (!events.isEmpty()) return CompletableFuture.completedFuture(frames(events));
@@ -109,7 +111,11 @@ final class Follower {
 
     private List<Frame> frames(List<PastEvent> events) {
         return events.stream()
-                .map(event -> new Frame(event.revision(), text.frame(event), event.event() instanceof Tombstone))
+                .map(event -> new Frame(
+                        event.revision(),
+                        text.frame(event),
+                        event.event() instanceof Tombstone || event.forgets(),
+                        event.followsRemoved()))
                 .toList();
     }
 
@@ -158,8 +164,8 @@ final class Follower {
             for (var frame : frames) {
                 var last = latest.peekLast();
                 // The events between were deleted, or the store was restored. The kept events must not have a gap,
-                // and a tombstone invalidates all events before it.
-                if (frame.isTombstone || last != null && frame.revision != last.revision + 1) {
+                // and a tombstone or an erasure invalidates all events before it.
+                if (frame.endsPast || last != null && frame.revision != last.revision + 1) {
                     latest.clear();
                     latestBytes = 0;
                 }
@@ -188,5 +194,5 @@ final class Follower {
     }
 
     /** One event in the format of the streams. */
-    record Frame(long revision, ByteString bytes, boolean isTombstone) {}
+    record Frame(long revision, ByteString bytes, boolean endsPast, boolean followsRemoved) {}
 }

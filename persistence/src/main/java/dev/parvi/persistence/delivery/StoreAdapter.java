@@ -96,7 +96,7 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
         return store.deleteTo(log, revision)
                 .thenCompose(done -> log.startsWith(".")
                         ? CompletableFuture.completedFuture(null)
-                        : store.deleteSnapshots(log, SnapshotRange.ALL));
+                        : store.deleteSnapshots(log, SnapshotRange.upTo(revision)));
     }
 
     @Override
@@ -142,6 +142,26 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     @Override
     public CompletableFuture<Long> nextInFeed(String entity, String cursor) {
         return RestoredFeed.owns(cursor) ? CompletableFuture.completedFuture(0L) : store.nextInFeed(entity, cursor);
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitFeed() {
+        return store.awaitFeed();
+    }
+
+    @Override
+    public CompletableFuture<Listing> list(String prefix, String cursor, int max) {
+        return store.entities(prefix, cursor, max)
+                .thenApply(page -> new Listing(
+                        page.entities().stream()
+                                .map(each -> new Extent(each.entity(), each.head(), each.deleted()))
+                                .toList(),
+                        page.next()));
+    }
+
+    @Override
+    public boolean listsByPrefix() {
+        return store.listsByPrefix();
     }
 
     @Override

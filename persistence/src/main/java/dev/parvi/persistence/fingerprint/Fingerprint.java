@@ -37,11 +37,14 @@ public final class Fingerprint {
     public static Optional<ByteString> find(Entity<?, ?> entity) {
         try {
             var options = entity.type().service().getOptions().getExtension(OptionsProto.entity);
+            // Earlier snapshots lack the times of keys.
+            var retention = entity.type().retention().isDeclared() ? " retention" : "";
             var messages = new MessageShapes();
             messages.add(entity.type().initialState().getDescriptorForType());
             messages.add(entity.type().event().getDescriptorForType());
             var code = new ReplayCode(entity.getClass(), messages).text();
-            return Optional.of(hash(MEANING + " " + options.getSnapshotVersion() + "\n" + messages.text() + code));
+            return Optional.of(
+                    hash(MEANING + " " + options.getSnapshotVersion() + retention + "\n" + messages.text() + code));
         } catch (RuntimeException | LinkageError unreadable) {
             LOG.warn(
                     "{}: its code cannot be read, so only this process can use its snapshots: {}",

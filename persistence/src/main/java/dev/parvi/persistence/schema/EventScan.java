@@ -1,6 +1,7 @@
 package dev.parvi.persistence.schema;
 
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Slices;
@@ -44,7 +45,10 @@ final class EventScan {
     /** Returns the changes that affect an event. Searches all events if necessary. */
     List<Problem> affected(Collection<SchemaChange> changes) {
         return affected(
-                List.of(""), changes, (change, event) -> change.concerns().test(event.getType(), event.getPayload()));
+                List.of(""),
+                changes,
+                (change, event) ->
+                        !OwnEvents.isOwn(event) && change.concerns().test(event.getType(), event.getPayload()));
     }
 
     /** Returns the changes that affect an outcome. Searches all events if necessary. */

@@ -9,6 +9,7 @@ import dev.parvi.protobuf.schema.EventSchemas;
 import dev.parvi.protobuf.schema.SchemaComparison;
 import dev.parvi.protobuf.schema.StoredData;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -92,8 +93,23 @@ public final class SchemaCheck {
         var before = stored.get(type.name());
         if (before == null) return renamed(type);
         var scan = new EventScan(store, type, max);
-        var problems = scan.affected(compare(type).changesAtStart());
-        return problems.isEmpty() && !isComplete(before) ? scan.undeclared(undeclaredMax) : problems;
+        var problems = new ArrayList<>(scan.affected(compare(type).changesAtStart()));
+        if (problems.isEmpty() && !isComplete(before)) problems.addAll(scan.undeclared(undeclaredMax));
+        // A checkpoint may be all that is left of an entity, so these changes are refused without a search.
+        for (var change :
+                compareState(type).map(SchemaComparison::changesAtStart).orElse(List.of()))
+            problems.add(new Problem("Stored states", type.name(), change.toString(), ""));
+        return problems;
+    }
+
+    /** Checkpoints remain if a type loses its retention. */
+    private Optional<SchemaComparison> compareState(EntityType<?, ?> type) {
+        var name = EventSchemas.nameOfState(type.name());
+        if (!type.retention().isDeclared() && !stored.containsKey(name)) return Optional.empty();
+        return Optional.of(SchemaComparison.of(
+                StoredData.STATES,
+                before(name),
+                EventSchemas.ofState(type.name(), type.initialState().getDescriptorForType())));
     }
 
     /** Returns whether the schema has more than the name of the event message. */
@@ -132,7 +148,9 @@ public final class SchemaCheck {
     public List<String> unserved() {
         var served = types.stream().map(EntityType::name).toList();
         return stored.keySet().stream()
-                .filter(name -> !served.contains(name) && new StoredTypes(store).hasEntities(name))
+                .filter(name -> !served.contains(name)
+                        && !EventSchemas.isOfState(before(name))
+                        && new StoredTypes(store).hasEntities(name))
                 .toList();
     }
 
@@ -142,7 +160,12 @@ public final class SchemaCheck {
      */
     public boolean record() {
         var next = new TreeMap<>(stored);
-        types.forEach(type -> next.put(type.name(), compare(type).mergedAtStart()));
+        for (var type : types) {
+            next.put(type.name(), compare(type).mergedAtStart());
+            compareState(type)
+                    .map(SchemaComparison::mergedAtStart)
+                    .ifPresent(state -> next.put(state.getEntityType(), state));
+        }
         return catalog.revision() > 0 && next.equals(stored)
                 || catalog.replace(
                         store,

@@ -1,6 +1,6 @@
 package dev.parvi.persistence.schema;
 
-import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntityListing.EntityPage;
@@ -83,7 +83,7 @@ final class StoredTypes {
         StoreReads.get(store.replay(extent.entity(), extent.deleted() + 1, extent.head(), 1, first::add));
         return first.stream()
                 .map(StoredEvents::record)
-                .filter(event -> !event.getType().isEmpty() && !CommandPipeline.isTombstone(event))
+                .filter(event -> !event.getType().isEmpty() && !OwnEvents.isOwn(event))
                 .map(event -> event.getType())
                 .findFirst();
     }

@@ -5,6 +5,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.lists.ListRange;
 import dev.parvi.entity.ownership.Ownership;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;
 import dev.parvi.persistence.RecordChecksum;
@@ -60,7 +61,24 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
 
     @Override
     public final CompletableFuture<Void> deleteTo(String entity, long revision) {
-        return change(entity, SMALL_TASK_BYTES, tables -> tables.deleteTo(entity, revision));
+        return Futures.repeat(() -> submit(new WriteTask<>(entity, "", SMALL_TASK_BYTES, false) {
+            @Override
+            Boolean write(SqlTables tables) throws SQLException {
+                return tables.deleteTo(entity, revision);
+            }
+        }));
+    }
+
+    @Override
+    public final CompletableFuture<Void> skipTo(String entity, long revision) {
+        return submit(new WriteTask<Boolean>(entity, "", SMALL_TASK_BYTES, true) {
+                    @Override
+                    Boolean write(SqlTables tables) throws SQLException {
+                        tables.skipTo(entity, revision);
+                        return true;
+                    }
+                })
+                .thenCompose(done -> deleteTo(entity, 0));
     }
 
     @Override

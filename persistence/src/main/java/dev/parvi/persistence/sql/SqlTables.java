@@ -15,7 +15,14 @@ public interface SqlTables {
      */
     AppendResult append(Append append, long[] keyHashes) throws SQLException;
 
-    void deleteTo(String entity, long revision) throws SQLException;
+    /** The number of rows that one transaction deletes, so that it does not delay appends. */
+    int DELETED_MAX = 2_000;
+
+    /** Marks the events as deleted, and deletes the first rows of all marked events. Returns whether there may be more. */
+    boolean deleteTo(String entity, long revision) throws SQLException;
+
+    /** Moves the head forward, and marks all events as deleted. */
+    void skipTo(String entity, long revision) throws SQLException;
 
     void save(Snapshot snapshot, int kept) throws SQLException;
 

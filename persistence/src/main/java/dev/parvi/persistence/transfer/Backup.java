@@ -57,6 +57,7 @@ public final class Backup implements ContinuousCopy {
     private final Progress progress;
     private final InstantSource clock;
     private final BackupState.Builder state;
+    private final CopyClaim claim;
     private final ByteArrayOutputStream content = new ByteArrayOutputStream();
     private ExportFile.@Nullable Writer file;
     private StoreReader reader;
@@ -84,6 +85,7 @@ public final class Backup implements ContinuousCopy {
         var continues = role.getId().equals(state.getStoreId()) && role.getGeneration() == state.getGeneration();
         if (range.isPresent() && !continues) requireSuccessor(role);
         state.setStoreId(role.getId()).setGeneration(role.getGeneration());
+        claim = new CopyClaim(store, "backup:" + place, state.getCut(), clock);
         reader = continues ? readerFrom(state.getCheckpoint()) : startAnew();
     }
 
@@ -130,7 +132,7 @@ public final class Backup implements ContinuousCopy {
         try {
             var begunNanos = System.nanoTime();
             while (reader.isListing() && System.nanoTime() - begunNanos < LISTING_NANOS) reader.listPage();
-            return reader.isListing() && isCopyingBase() ? Optional.empty() : Optional.of(cut());
+            return claim.onAdvanced(reader.isListing() && isCopyingBase() ? Optional.empty() : Optional.of(cut()));
         } catch (LostCursor lost) {
             LOG.warn("The backup in {} copies the whole store again, because {}", files.place(), lost.reason());
             reader.close();

@@ -1,7 +1,6 @@
 package dev.parvi.persistence.transfer;
 
-import dev.parvi.entity.delivery.StepLog;
-import dev.parvi.entity.outcomes.OutcomeLog;
+import dev.parvi.entity.delivery.EntityLogs;
 import dev.parvi.entity.ownership.Roster;
 import dev.parvi.persistence.ClusterClaim;
 import dev.parvi.persistence.EventStore;
@@ -29,12 +28,12 @@ final class CopiedLogs {
 
     /** Returns whether the id is that of an entity with this prefix, or of a log about one. */
     static boolean isCopied(String id, String prefix) {
-        return !isOfOneStore(id) && subjectOf(id).startsWith(prefix);
+        return !isOfOneStore(id) && EntityLogs.entityOf(id).startsWith(prefix);
     }
 
     /** Returns what an entity adds to the totals. Users count their own entities and events, not the logs of Parvi. */
     static Totals counted(String id, Totals totals) {
-        return isOfOneStore(id) || !subjectOf(id).equals(id) ? Totals.NONE : totals;
+        return isOfOneStore(id) || !EntityLogs.entityOf(id).equals(id) ? Totals.NONE : totals;
     }
 
     /** Returns whether the store has anything that a copy with this prefix could contain. */
@@ -47,12 +46,6 @@ final class CopiedLogs {
             cursor = page.next();
         } while (!cursor.isEmpty());
         return false;
-    }
-
-    /** Returns the entity that a log of outcomes or steps is about. Returns any other id unchanged. */
-    private static String subjectOf(String id) {
-        if (id.startsWith(OutcomeLog.PREFIX)) return id.substring(OutcomeLog.PREFIX.length());
-        return id.startsWith(StepLog.PREFIX) ? id.substring(id.indexOf('/', StepLog.PREFIX.length()) + 1) : id;
     }
 
     /** Returns whether the log is valid only in its store, such as the owner or a position in the change feed. */

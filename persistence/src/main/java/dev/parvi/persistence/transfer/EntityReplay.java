@@ -68,6 +68,11 @@ final class EntityReplay<S extends Message, E extends Message> {
         return pipeline.revision();
     }
 
+    /** Returns whether the entity is in no list, because it is deleted or has expired. */
+    boolean isGone() {
+        return pipeline.isDeleted() || pipeline.isExpired();
+    }
+
     Version<S, E> version() {
         return pipeline.version();
     }

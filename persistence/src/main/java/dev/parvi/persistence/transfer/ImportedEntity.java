@@ -2,6 +2,7 @@ package dev.parvi.persistence.transfer;
 
 import com.google.protobuf.ByteString;
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.outcomes.OutcomeLog;
 import dev.parvi.persistence.EventLog.Append;
@@ -12,12 +13,12 @@ import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.ExportedEvent;
 import dev.parvi.protobuf.ExportedEvents;
 import dev.parvi.protobuf.ExportedSnapshot;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -28,7 +29,7 @@ final class ImportedEntity {
     private static final int APPEND_EVENTS_MAX = 200;
     private static final long APPEND_BYTES_MAX = 512 << 10;
     private static final int SNAPSHOTS_KEPT = 2;
-    /** The writer of placeholders for deleted events. */
+    /** The writer of the placeholders that an earlier release, or a store that cannot skip, has appended for deleted events. */
     private static final String FILLER = "parvi-import";
 
     private final EventStore target;
@@ -62,28 +63,37 @@ final class ImportedEntity {
         this.entity = entity;
     }
 
-    /** Stores events from the change feed. Only a purge may leave a gap before them. Returns what the target has not had. */
+    /** Stores events from the change feed. Only a removal may leave a gap before them. Returns what the target has not had. */
     Totals storeChanges(ExportedEvents run) {
         readHead(run.toBuilder().setContinues(true).build());
         if (run.getFirst() > head + 1 && !entity.startsWith(CopiedLogs.OWN)) {
             var first = StoredEvents.record(
                     new StoredEvent(entity, run.getFirst(), "", run.getEvents(0).getRecord()));
-            if (!first.getType().isEmpty() && !CommandPipeline.isTombstone(first))
+            if (!first.getType().isEmpty() && !OwnEvents.needsNoPast(first))
                 throw new TransferFailure("The copy of " + entity + " lacks the events from revision " + (head + 1)
                         + " to " + (run.getFirst() - 1));
         }
         var known = Math.max(head, run.getFirst() - 1);
-        var isNew = head == 0;
+        var before = head;
         store(run);
         if (!isSame) requireSame(reached);
         if (endsWithTombstone(run)) StoreRetries.get(() -> target.deleteSnapshots(entity, SnapshotRange.ALL));
-        return new Totals(isNew ? 1 : 0, Math.max(0, reached - known), 0);
+        var forgotten = lastOf(run).getForgotten();
+        if (forgotten > before)
+            StoreRetries.get(() -> target.deleteSnapshots(entity, SnapshotRange.upTo(forgotten - 1)));
+        return new Totals(before == 0 ? 1 : 0, Math.max(0, reached - known), 0);
     }
 
     static boolean endsWithTombstone(ExportedEvents block) {
-        if (block.getEventsCount() == 0 || block.getEntity().startsWith(CopiedLogs.OWN)) return false;
+        return CommandPipeline.isTombstone(lastOf(block));
+    }
+
+    /** Returns the last event of an entity in the block, or an empty one. */
+    static EventRecord lastOf(ExportedEvents block) {
+        if (block.getEventsCount() == 0 || block.getEntity().startsWith(CopiedLogs.OWN))
+            return EventRecord.getDefaultInstance();
         var last = block.getEvents(block.getEventsCount() - 1).getRecord();
-        return CommandPipeline.isTombstone(StoredEvents.record(new StoredEvent(block.getEntity(), 0, "", last)));
+        return StoredEvents.record(new StoredEvent(block.getEntity(), 0, "", last));
     }
 
     /** The start of a history that this block continues was compared with the target's before. */
@@ -146,16 +156,17 @@ final class ImportedEntity {
         head = append.lastRevision();
     }
 
-    /** Revisions are never reused, so placeholders are appended for deleted events and then deleted in the target. */
+    /** Revisions are never reused, so the target skips those of deleted events. */
     private void addDeleted(long revision) {
         writer = FILLER;
         record = ByteString.EMPTY;
         deleted = revision;
         reached = revision;
         if (!isSame && head <= revision) requireSame(head);
-        while (head < revision) {
-            var missing = (int) Math.min(revision - head, APPEND_EVENTS_MAX);
-            append(FILLER, Collections.nCopies(missing, new Record(ByteString.EMPTY, "")));
+        if (head < revision) {
+            beforeAppend.run();
+            StoreRetries.get(() -> target.skipTo(entity, revision));
+            head = revision;
         }
         if (isSame) delete();
     }

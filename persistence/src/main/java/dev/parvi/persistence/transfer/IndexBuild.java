@@ -93,7 +93,7 @@ public final class IndexBuild {
             var version = replay.version();
             var type = of.type();
             Set<ListEntry> entries =
-                    version.isDeleted() ? Set.of() : ListEntry.of(type.name(), type.indexes(), version.state());
+                    replay.isGone() ? Set.of() : ListEntry.of(type.name(), type.indexes(), version.state());
             // If the head has moved, the node that moved it has stored current entries.
             StoreRetries.get(() -> lists.replace(extent.entity(), version.revision(), entries));
         } catch (Unreplayable | DamagedRecord failure) {

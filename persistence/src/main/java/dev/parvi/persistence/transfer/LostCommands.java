@@ -4,6 +4,7 @@ import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.outcomes.OutcomeLog;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.DamagedRecord;
@@ -86,7 +87,7 @@ public final class LostCommands {
     public record Missing(String entity, long revision, int events, EventRecord last, Status status) {
         /** Returns the sender. */
         public Origin origin() {
-            return originOf(last.getOutcome());
+            return Origin.of(last.getOutcome());
         }
     }
 
@@ -123,16 +124,10 @@ public final class LostCommands {
         return new Summary(tally.totals(), sharesEvents, isLater);
     }
 
-    private static Origin originOf(OutcomeRecord outcome) {
-        return outcome.hasOrigin()
-                ? new Origin(outcome.getOrigin())
-                : Origin.ofEarlierRelease(outcome.getIdempotencyKey());
-    }
-
     /** Returns whether the later outcome is that of an accepted retry. The digest of a purged entity's outcome is empty. */
     private static boolean repeats(OutcomeRecord later, OutcomeRecord lost) {
         return KeySpelling.isSame(later.getIdempotencyKey(), lost.getIdempotencyKey())
-                && originOf(lost).finds(later)
+                && Origin.of(lost).finds(later)
                 && !later.hasRejection()
                 && later.getMethod().equals(lost.getMethod())
                 && (later.getRequestDigest().isEmpty()
@@ -276,6 +271,8 @@ public final class LostCommands {
             open = null;
             openEvents = 0;
             if (revision <= fork && last.getTimeMillis() < keptUntil) return;
+            // The current store repeats checkpoints and expiries by itself.
+            if (OwnEvents.isOwn(last) && !CommandPipeline.isTombstone(last)) return;
             var shown = Generations.shown(revision, last.getGeneration());
             listener.onCommand(new Missing(entity, shown, events, last, status(revision - events + 1, last)));
         }
@@ -304,7 +301,7 @@ public final class LostCommands {
             }
             // The log has the outcomes of consumers' commands that had no events, or whose events were purged.
             return isRepeatedIn(entity, lost)
-                    || !originOf(lost).equals(Origin.CLIENT) && isRepeatedIn(OutcomeLog.PREFIX + entity, lost);
+                    || !Origin.of(lost).equals(Origin.CLIENT) && isRepeatedIn(OutcomeLog.PREFIX + entity, lost);
         }
 
         private boolean isRepeatedIn(String log, OutcomeRecord lost) {

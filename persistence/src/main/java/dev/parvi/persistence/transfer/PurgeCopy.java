@@ -1,14 +1,15 @@
 package dev.parvi.persistence.transfer;
 
-import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.persistence.delivery.StoreAdapter;
 import java.time.Duration;
 import java.util.List;
 
 /**
- * Removes from a standby what purges have removed from its primary. The change feed does not show this, so the listing of the primary is read again and
+ * Removes from a standby what purges and retention have removed from its primary. The change feed does not show this, so the listing of the primary is read again and
  * again, a page with each cut. Not thread-safe.
  */
 final class PurgeCopy {
@@ -45,9 +46,9 @@ final class PurgeCopy {
             if (StoreRetries.event(target, id, extent.deleted()).isEmpty()) continue;
             var isPurged = id.startsWith(CopiedLogs.OWN)
                     || StoreRetries.event(target, id, extent.deleted() + 1)
-                            .filter(last -> CommandPipeline.isTombstone(StoredEvents.record(last)))
+                            .filter(last -> OwnEvents.needsNoPast(StoredEvents.record(last)))
                             .isPresent();
-            if (isPurged) StoreRetries.get(() -> target.deleteTo(id, extent.deleted()));
+            if (isPurged) StoreRetries.get(() -> new StoreAdapter(target).erase(id, extent.deleted()));
         }
     }
 }

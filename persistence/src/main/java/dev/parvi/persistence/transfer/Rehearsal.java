@@ -118,7 +118,10 @@ public final class Rehearsal {
         if (newest.isPresent() && !isUsed) outdated.incrementAndGet();
         var before = inUse.get(entity.type().name());
         // Another release cannot continue from the snapshot, unless it replaces deleted events.
-        var start = before != null && extent.deleted() == 0 ? Optional.<EntitySnapshots.Loaded>empty() : valid;
+        var start = before != null
+                        && (extent.deleted() == 0 || entity.type().retention().isDeclared())
+                ? Optional.<EntitySnapshots.Loaded>empty()
+                : valid;
         var replay = new EntityReplay<>(store, entity, extent, start);
         var events = 0;
         try {
@@ -126,8 +129,7 @@ public final class Rehearsal {
             if (before != null) compare(before, entity, extent, start, replay.state());
             var check = indexes.get(entity.type().name());
             if (check != null)
-                check.check(extent, replay.state(), replay.version().isDeleted())
-                        .ifPresent(this::report);
+                check.check(extent, replay.state(), replay.isGone()).ifPresent(this::report);
         } catch (Unreplayable failure) {
             report(new Finding(extent.entity(), replay.revision() + 1, "cannot be replayed: " + failure.reason()));
         } catch (DamagedRecord damaged) {

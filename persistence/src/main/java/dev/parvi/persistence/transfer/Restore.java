@@ -1,6 +1,7 @@
 package dev.parvi.persistence.transfer;
 
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
@@ -21,6 +22,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -34,6 +37,7 @@ public final class Restore {
     private final BackupFiles files;
     private final Progress progress;
     private final InstantSource clock;
+    private final Set<String> erased = new TreeSet<>();
     private StoredRole role;
     private long savedNanos = System.nanoTime();
 
@@ -51,8 +55,9 @@ public final class Restore {
      * @param earliest every command that was acknowledged before this time is restored
      * @param latest none after this time is
      * @param deleted the entities that were deleted again
+     * @param erased the entities that have erased events after the cut, and have them again now
      */
-    public record Result(Instant earliest, Instant latest, Totals totals, List<String> deleted) {}
+    public record Result(Instant earliest, Instant latest, Totals totals, List<String> deleted, List<String> erased) {}
 
     /** Throws {@link TransferFailure} if the backup has no cut up to this time, or none at all if it is null. */
     public static void requireCut(BackupPlace place, @Nullable Instant time) {
@@ -92,7 +97,8 @@ public final class Restore {
                     Instant.ofEpochMilli(earliest),
                     Instant.ofEpochMilli(cut.getCut().getLatestMillis()),
                     writer.totals(),
-                    deleted);
+                    deleted,
+                    List.copyOf(erased));
         }
     }
 
@@ -182,9 +188,9 @@ public final class Restore {
                     file -> file.stream()
                             .flatMap(block -> Stream.concat(
                                     Stream.of(block.getEvents()), block.getChanges().getRunsList().stream()))
-                            .filter(ImportedEntity::endsWithTombstone)
                             .forEach(events -> {
-                                if (delete(events)) deleted.add(events.getEntity());
+                                if (!ImportedEntity.endsWithTombstone(events)) noteErasure(events);
+                                else if (delete(events)) deleted.add(events.getEntity());
                             }));
         } catch (TransferFailure.Damage damaged) {
             throw new TransferFailure(
@@ -192,7 +198,21 @@ public final class Restore {
                             + ". It may have later deletions: repeat the command with --undelete to finish without them",
                     damaged);
         }
+        erased.removeAll(new HashSet<>(deleted));
         return deleted;
+    }
+
+    /** An erasure cannot be repeated here: its state contains the effects of commands that the restore loses. An entity expires again by itself. */
+    private void noteErasure(ExportedEvents later) {
+        if (ImportedEntity.lastOf(later).getForgotten() < later.getFirst()) return;
+        long head = StoreRetries.get(() -> target.head(later.getEntity()));
+        for (var n = 0; n < later.getEventsCount() && head > 0; n++) {
+            var place = later.getFirst() + n;
+            var event = StoredEvents.record(new StoredEvent(
+                    later.getEntity(), place, "", later.getEvents(n).getRecord()));
+            if (place > head && OwnEvents.forgets(event, place) && !OwnEvents.isExpiry(event))
+                erased.add(later.getEntity());
+        }
     }
 
     private boolean delete(ExportedEvents later) {

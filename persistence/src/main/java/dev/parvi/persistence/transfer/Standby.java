@@ -21,6 +21,7 @@ public final class Standby implements ContinuousCopy {
     private final StoreWriter writer;
     private final StoreReader reader;
     private final PurgeCopy purges;
+    private final CopyClaim claim;
     private StoredRole role;
 
     /** Null while the histories are copied, which need no cut. */
@@ -37,6 +38,12 @@ public final class Standby implements ContinuousCopy {
         this.reader = new StoreReader(
                 source, "", this::write, progress, clock, role.role().getCheckpoint());
         this.purges = new PurgeCopy(source, target);
+        var id = role.role().getId();
+        this.claim = new CopyClaim(
+                source,
+                "standby:" + id.substring(RoleChanges.familyOf(id).length()),
+                role.role().getCut(),
+                clock);
     }
 
     /**
@@ -95,14 +102,14 @@ public final class Standby implements ContinuousCopy {
             reader.listPage();
             writer.drain();
             role = RoleChanges.store(target, role, role.role().toBuilder().setCheckpoint(reader.checkpoint()));
-            return Optional.empty();
+            return claim.onAdvanced(Optional.empty());
         }
         var purged = purges.next();
         var cut = copyCut(false);
         purges.repeat(purged);
         // Cassandra's feed moves only while it is read, and positions refer to it.
         if (feedAdvanced.isDone()) feedAdvanced = target.awaitFeed();
-        return Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis()));
+        return claim.onAdvanced(Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis())));
     }
 
     /** Makes the next cut contain all positions. */

@@ -10,6 +10,7 @@ import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.ExportedEvents;
+import dev.parvi.protobuf.schema.EventSchemas;
 import dev.parvi.tasks.Daemons;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +170,9 @@ final class StoreWriter implements AutoCloseable {
                 .toList();
         var names = restored.stream().map(DeclaredConsumer::getName).toList();
         Stream.concat(
-                        source.getSchemas().getSchemasList().stream().map(EventSchema::getEntityType),
+                        source.getSchemas().getSchemasList().stream()
+                                .filter(schema -> !EventSchemas.isOfState(schema))
+                                .map(EventSchema::getEntityType),
                         restored.stream().map(DeclaredConsumer::getEntityType))
                 .distinct()
                 .filter(type -> EntityName.prefixOf(type).startsWith(prefix))

@@ -6,14 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.Empty;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.retention.Copies;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.persistence.delivery.StoreAdapter;
+import dev.parvi.persistence.schema.StoredCatalog;
+import dev.parvi.protobuf.EventCheckpoint;
+import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.ForeignRecord;
 import dev.parvi.protobuf.JournalRecord;
+import dev.parvi.protobuf.SchemaCatalog;
 import dev.parvi.protobuf.Tombstone;
+import dev.parvi.protobuf.schema.EventSchemas;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -348,6 +356,81 @@ final class BackupTest {
                 .hasMessageContaining("it is a standby");
         new Promotion(source, Progress.silent(), () -> now).force();
         assertThatThrownBy(this::follow).hasMessageContaining("its primary was restored");
+    }
+
+    @Test
+    void a_backup_and_a_standby_continue_at_a_checkpoint_and_remove_what_precedes_it() {
+        Stores.append(source, "a/1", "w", 3, 10);
+        Standby.begin(source, target, "memory:", "");
+        follow();
+        try (var backup = backup(source)) {
+            cut(backup);
+            Stores.append(source, "a/1", "w", 2, 10);
+            checkpoint("a/1", false);
+            source.deleteTo("a/1", 5).join();
+            cut(backup);
+        }
+        follow();
+        var restored = Stores.memory();
+        restore(restored, null);
+        assertThat(Stores.differences(source, restored)).isEmpty();
+
+        checkpoint("a/1", false);
+        follow();
+        source.deleteTo("a/1", 6).join();
+        follow();
+        assertThat(Stores.differences(source, target)).isEmpty();
+    }
+
+    @Test
+    void a_restore_names_the_entities_whose_erased_data_it_brings_back() {
+        Stores.append(source, "a/1", "w", 3, 10);
+        Stores.append(source, "a/2", "w", 3, 10);
+        checkpoint("a/2", true);
+        try (var backup = backup(source)) {
+            cut(backup);
+            var time = now;
+            checkpoint("a/1", true);
+            checkpoint("a/2", false);
+            cut(backup);
+
+            assertThat(restore(target, time).erased()).containsExactly("a/1");
+            assertThat(restore(Stores.memory(), null).erased()).isEmpty();
+        }
+    }
+
+    @Test
+    void copies_tell_a_store_with_retention_how_far_they_are() {
+        var logs = new StoreAdapter(source);
+        Standby.begin(source, target, "memory:", "");
+        follow();
+        assertThat(Copies.read(logs).join()).isEmpty();
+        var state = EventSchemas.ofState("a", Empty.getDescriptor());
+        StoredCatalog.add(
+                source,
+                ExportHeader.newBuilder()
+                        .setSchemas(SchemaCatalog.newBuilder().addSchemas(state))
+                        .build());
+
+        follow();
+        try (var backup = backup(source)) {
+            cut(backup);
+            now = now.plusSeconds(10);
+            cut(backup);
+        }
+
+        var copies = Copies.read(logs).join();
+        assertThat(copies).hasSize(2).containsEntry("backup:" + place(), now.toEpochMilli());
+        assertThat(copies.values()).contains(now.minusSeconds(12).toEpochMilli());
+    }
+
+    private void checkpoint(String entity, boolean forgets) {
+        long head = source.head(entity).join();
+        var event = Logs.event(Empty.getDefaultInstance())
+                .setCheckpoint(EventCheckpoint.getDefaultInstance())
+                .setForgotten(forgets ? head + 1 : 0);
+        source.append(new Append(entity, head, "w", List.of(StoredEvents.toRecord(event.build()))))
+                .join();
     }
 
     private void follow() {

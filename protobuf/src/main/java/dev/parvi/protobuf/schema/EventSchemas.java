@@ -21,6 +21,8 @@ import java.util.function.Function;
 
 /** Describes the stored messages of an entity type as this release declares them. Stores have digests of the results, so they must not change. */
 public final class EventSchemas {
+    private static final String OF_STATE = ".state";
+
     private final Map<String, SchemaType> types = new LinkedHashMap<>();
 
     private EventSchemas() {}
@@ -34,6 +36,19 @@ public final class EventSchemas {
                 .addAllEventNames(StoredNames.of(event))
                 .addAllTypes(schemas.types.values())
                 .build();
+    }
+
+    /** Returns the declaration of the state in checkpoints. It stands beside that of the events, under a name that no entity type can have. */
+    public static EventSchema ofState(String entityType, Descriptor state) {
+        return of(nameOfState(entityType), state);
+    }
+
+    public static String nameOfState(String entityType) {
+        return entityType + OF_STATE;
+    }
+
+    public static boolean isOfState(EventSchema schema) {
+        return schema.getEntityType().endsWith(OF_STATE);
     }
 
     /** Returns the declaration of the requests of all commands. */

@@ -62,7 +62,7 @@ public final class SchemaComparison {
         var comparison = new SchemaComparison(data, stored, declared);
         comparison.compareNames();
         if (stored.getTypesCount() == 0) return comparison;
-        if (data == StoredData.EVENTS) comparison.compareEvents(stored.getTypes(0), declared.getTypes(0));
+        if (comparison.isOneMessage()) comparison.compareEvents(stored.getTypes(0), declared.getTypes(0));
         else comparison.compareRpcs(stored.getTypes(0), declared.getTypes(0));
         return comparison;
     }
@@ -85,6 +85,10 @@ public final class SchemaComparison {
         return hasRun() && changesAtStart().isEmpty() ? stored : merged();
     }
 
+    private boolean isOneMessage() {
+        return data == StoredData.EVENTS || data == StoredData.STATES;
+    }
+
     private boolean hasRun() {
         return stored.getReleasesList().contains(EventSchemas.digest(declared));
     }
@@ -96,7 +100,7 @@ public final class SchemaComparison {
     public EventSchema merged() {
         var names = new LinkedHashSet<>(stored.getEventNamesList());
         names.retainAll(declared.getEventNamesList());
-        if (data == StoredData.EVENTS) names.add(declared.getEventNames(0));
+        if (isOneMessage()) names.add(declared.getEventNames(0));
         var types = new LinkedHashMap<String, SchemaType>();
         addReachable(declared.getTypes(0).getName(), types);
         var releases = new LinkedHashSet<>(stored.getReleasesList());
@@ -123,7 +127,8 @@ public final class SchemaComparison {
                     event.getName(),
                     0,
                     "",
-                    "events are stored as " + name + ", but the event message is now " + event.getName(),
+                    data + " are stored as " + name + ", but the " + (data == StoredData.STATES ? "state" : "event")
+                            + " message is now " + event.getName(),
                     "if it was renamed, write " + formerName(name, event.getName()),
                     Kind.MISREAD,
                     (type, message) -> type.equals(name)));

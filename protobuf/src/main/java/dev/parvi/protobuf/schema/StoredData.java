@@ -5,6 +5,8 @@ import java.util.Locale;
 /** The kinds of messages that are stored in binary form. */
 public enum StoredData {
     EVENTS,
+    /** In the checkpoints of types with retention. */
+    STATES,
     /** In scheduled commands, and as digests in outcomes. */
     REQUESTS,
     /** In outcomes. */

@@ -39,6 +39,11 @@ final class EventFormat {
         return messages.event(event, format, names.shape);
     }
 
+    /** Returns the value of a message without fields. */
+    byte[] empty() {
+        return format == ExternalMessages.Format.JSON ? new byte[] {'{', '}'} : new byte[0];
+    }
+
     String type(Message event) {
         return names.published.type(event.getAllFields().keySet().iterator().next());
     }

@@ -7,6 +7,8 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.protobuf.EventsRemoved;
+import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.Tombstone;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,17 @@ class EventPublisher<E extends Message> extends EventConsumer<E> {
     @Override
     protected void deleted(EventContext context) {
         send(Tombstone.getDescriptor().getFullName(), null, context);
+    }
+
+    @Override
+    protected void entityExpired(EventContext context) {
+        send(Expiry.getDescriptor().getFullName(), null, context);
+    }
+
+    /** The record tells readers that the topic lacks events of the entity. */
+    @Override
+    protected void startedFromState(EventContext context) {
+        send(EventsRemoved.getDescriptor().getFullName(), format.empty(), context);
     }
 
     private void send(String kind, byte @Nullable [] value, EventContext context) {

@@ -21,12 +21,14 @@ import java.util.function.BooleanSupplier;
  * the record, and the entities store their outcomes, so a repetition of the record gets the same ones.
  *
  * @param key identifies the record
+ * @param time that of the record
  * @param isOwner whether another node has certainly not received the partition yet
  * @param sentTo the number of commands for each entity
  */
 record RecordClient(
         EntityClient entities,
         String key,
+        Instant time,
         String traceparent,
         Batch batch,
         BooleanSupplier isOwner,
@@ -39,17 +41,20 @@ record RecordClient(
     RecordClient(
             EntityClient entities,
             String key,
+            Instant time,
             String traceparent,
             Batch batch,
             BooleanSupplier isOwner,
             Executor threads) {
-        this(entities, key, traceparent, batch, isOwner, threads, new ConcurrentHashMap<>());
+        this(entities, key, time, traceparent, batch, isOwner, threads, new ConcurrentHashMap<>());
     }
 
     @Override
     public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
         var answer = new CompletableFuture<CommandOutcome>();
-        var keyed = command.method().isQuery() ? command : withKey(command).withOrigin(Origin.ofRecord(key));
+        var keyed = command.method().isQuery()
+                ? command
+                : withKey(command).withKeyTime(time).withOrigin(Origin.ofRecord(key));
         attempt(keyed.withTrace(traceparent), 1, answer);
         return answer;
     }

@@ -7,6 +7,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.traces.WorkSpan;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,14 @@ record RecordSender(Map<String, RecordMapping> mappings, EntityClient entities, 
             return DONE;
         }
         var span = spanOf(record);
-        var client = new RecordClient(entities, keyOf(record), span.traceparent(), batch, isOwner, callbacks);
+        var client = new RecordClient(
+                entities,
+                keyOf(record),
+                Instant.ofEpochMilli(Math.max(0, record.timestamp())),
+                span.traceparent(),
+                batch,
+                isOwner,
+                callbacks);
         var started = new CompletableFuture<CompletionStage<?>>();
         span.run(() -> started.complete(start(work, client)));
         return started.join()

@@ -76,7 +76,7 @@ public final class Consumers {
     public static List<String> roles(List<EventConsumer<?>> consumers, List<EntityType<?, ?>> types) {
         return Stream.concat(
                         consumers.stream().map(EventConsumer::name),
-                        deletable(types).map(Purger::nameOf))
+                        purged(types).map(Purger::nameOf))
                 .map(Consumers::role)
                 .toList();
     }
@@ -85,16 +85,16 @@ public final class Consumers {
         return "consumer-" + consumer;
     }
 
-    /** Returns these consumers, and the built-in ones that purge deleted entities of these types. */
+    /** Returns these consumers, and the built-in ones that purge the deleted and erased data of these types. */
     public static List<EventConsumer<?>> withPurgers(
             List<EventConsumer<?>> consumers, List<EntityType<?, ?>> types, EventStore store) {
         var all = new ArrayList<>(consumers);
-        deletable(types).forEach(type -> all.add(new Purger<>(type, new StoreAdapter(store))));
+        purged(types).forEach(type -> all.add(new Purger<>(type, new StoreAdapter(store))));
         return all;
     }
 
-    private static Stream<EntityType<?, ?>> deletable(List<EntityType<?, ?>> types) {
-        return types.stream().filter(type -> type.deletion().isPresent());
+    private static Stream<EntityType<?, ?>> purged(List<EntityType<?, ?>> types) {
+        return types.stream().filter(Purger::isNeededFor);
     }
 
     /** Returns the names of those consumers of a type that are not built in. */

@@ -5,13 +5,18 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.delivery.Purger;
 import dev.parvi.entity.lists.ListPlan;
+import dev.parvi.entity.outcomes.LogPages;
+import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.outcomes.RemovalLog;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.http.streams.EntityHistory;
-import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.LostCursor;
@@ -20,13 +25,16 @@ import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.persistence.schema.StoredIndexes;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.sharding.ShardedEntities;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -67,12 +75,21 @@ public final class NodeHistory implements EntityHistory {
         // An event that is stored during the search may not be beyond the revision.
         return served(revisions
                 .placeUpTo(entity, beyond)
-                .thenCombine(tombstoneOf(type, id), (place, tombstone) -> Math.max(place + 1, tombstone))
-                .thenCompose(from -> HistoryPage.read(store, entity, from, max))
-                .thenApply(events -> events.stream()
-                        .map(event -> past(type, event))
-                        .filter(event -> event.revision() > beyond)
-                        .toList()));
+                .thenCompose(place -> firstShown(type, id)
+                        .thenCompose(first -> HistoryPage.read(store, entity, Math.max(place + 1, first), max))
+                        .thenApply(events -> {
+                            var shown = new ArrayList<PastEvent>();
+                            var before = place;
+                            for (var event : events) {
+                                var hasGap = event.revision() > before + 1;
+                                // A removal during the read has left a gap, which the next read reports.
+                                if (hasGap && !shown.isEmpty()) break;
+                                var past = past(type, event, hasGap);
+                                if (past.revision() > beyond) shown.add(past);
+                                before = event.revision();
+                            }
+                            return shown;
+                        })));
     }
 
     @Override
@@ -89,12 +106,29 @@ public final class NodeHistory implements EntityHistory {
     public CompletableFuture<Changes> changes(EntityType<?, ?> type, String cursor, int max) {
         return served(cursors()
                 .thenCompose(cursors -> store.feed(Slices.ALL, prefix(type), cursors.stored(cursor), max)
-                        .thenApply(page -> {
-                            var events = page.events().stream()
-                                    .map(event -> past(type, event))
-                                    .toList();
-                            return new Changes(events, cursors.shown(page.next()), page.isLast());
-                        })));
+                        .thenCompose(page -> past(type, page.events())
+                                .thenApply(events -> new Changes(events, cursors.shown(page.next()), page.isLast())))));
+    }
+
+    /** The feed leaves removed events out. They precede a checkpoint, so only the event before one is looked for. */
+    private CompletableFuture<List<PastEvent>> past(EntityType<?, ?> type, List<StoredEvent> events) {
+        var shown = new ArrayList<PastEvent>();
+        var seen = new HashMap<String, Long>();
+        var gaps = new ArrayList<CompletableFuture<Void>>();
+        for (var event : events) {
+            var index = shown.size();
+            shown.add(past(type, event, false));
+            var before = event.revision() - 1;
+            var follows = Objects.equals(seen.put(event.entity(), event.revision()), before);
+            if (type.retention().isDeclared()
+                    && !follows
+                    && before > 0
+                    && StoredEvents.record(event).hasCheckpoint())
+                gaps.add(at(event.entity(), before).thenAccept(found -> {
+                    if (found.isEmpty()) shown.set(index, past(type, event, true));
+                }));
+        }
+        return CompletableFuture.allOf(gaps.toArray(CompletableFuture[]::new)).thenApply(done -> shown);
     }
 
     @Override
@@ -108,31 +142,48 @@ public final class NodeHistory implements EntityHistory {
 
     @Override
     public CompletableFuture<Optional<PastCommand>> outcome(EntityType<?, ?> type, String id, String key) {
-        return served(outcomes.find(prefix(type) + id, key)
-                .thenCombine(
-                        tombstoneOf(type, id),
-                        (found, tombstone) -> found.filter(
-                                        known -> Generations.stored(known.getRevision()) >= tombstone)
-                                .map(known -> past(type, known))));
-    }
-
-    /** Returns the revision of the entity's tombstone, or 0. The events before it may still wait for consumers, but clients must not see them. */
-    private CompletableFuture<Long> tombstoneOf(EntityType<?, ?> type, String id) {
-        if (type.deletion().isEmpty()) return CompletableFuture.completedFuture(0L);
         var entity = prefix(type) + id;
-        return store.head(entity)
-                .thenCompose(head -> isTombstone(entity, head).thenApply(isDeleted -> isDeleted ? head : 0));
+        return served(outcomes.find(entity, key)
+                .thenCompose(found -> last(type, entity).thenCompose(last -> {
+                    var place = found.map(known -> Generations.stored(known.getRevision()))
+                            .orElse(-1L);
+                    if (place >= firstShown(last))
+                        return CompletableFuture.completedFuture(found.map(known -> past(type, known)));
+                    if (!type.retention().isDeclared()
+                            || last.filter(Logs.Entry::isTombstone).isPresent())
+                        return CompletableFuture.completedFuture(Optional.empty());
+                    var hasExpired = found.isPresent()
+                            ? CompletableFuture.completedFuture(true)
+                            : RemovalLog.covers(new StoreAdapter(store), entity, key);
+                    return hasExpired.thenApply(isExpired -> {
+                        if (isExpired) throw Rejection.of(Rejection.Code.KEY_EXPIRED, OutcomeRecords.EXPIRED);
+                        return Optional.empty();
+                    });
+                })));
     }
 
-    /** A damaged event is reported where it is read for its content. */
-    private CompletableFuture<Boolean> isTombstone(String entity, long revision) {
-        if (revision == 0) return CompletableFuture.completedFuture(false);
-        var last = new ArrayList<StoredEvent>(1);
-        return store.replay(entity, revision, revision, 1, last::add)
-                .thenApply(done -> last.stream().map(StoredEvents::record).anyMatch(CommandPipeline::isTombstone))
-                .exceptionallyCompose(failure -> failure.getCause() instanceof DamagedRecord
-                        ? CompletableFuture.completedFuture(false)
-                        : CompletableFuture.failedFuture(failure));
+    /** Returns the place of the entity's tombstone or last erasure, or 0. The events before it may still wait for consumers, but clients must not see them. */
+    private CompletableFuture<Long> firstShown(EntityType<?, ?> type, String id) {
+        return last(type, prefix(type) + id).thenApply(NodeHistory::firstShown);
+    }
+
+    private static long firstShown(Optional<Logs.Entry> last) {
+        return last.map(entry ->
+                        entry.isTombstone() ? entry.revision() : entry.event().getForgotten())
+                .orElse(0L);
+    }
+
+    /** Returns the last event if the type can remove earlier ones. */
+    private CompletableFuture<Optional<Logs.Entry>> last(EntityType<?, ?> type, String entity) {
+        if (!Purger.isNeededFor(type)) return CompletableFuture.completedFuture(Optional.empty());
+        return store.head(entity).thenCompose(head -> at(entity, head));
+    }
+
+    /** A damaged event has no content here. It is reported where it is read for that. */
+    private CompletableFuture<Optional<Logs.Entry>> at(String entity, long place) {
+        var found = new ArrayList<Logs.Entry>(1);
+        return LogPages.scan(new StoreAdapter(store), entity, Math.max(1, place), place, found::add)
+                .thenApply(done -> found.stream().findFirst());
     }
 
     @Override
@@ -201,7 +252,7 @@ public final class NodeHistory implements EntityHistory {
 
     /**
      * Returns the entities that still exist. An entity without events exists if it has a snapshot, because it was taken over in this form.
-     * An entity whose last event is a tombstone does not exist. This event is read if the type is deletable, or if it is the only one left.
+     * An entity whose last event is a tombstone or an expiry does not exist. This event is read if the type has a purger, or if it is the only one left.
      */
     private CompletableFuture<List<EntityExtent>> present(EntityType<?, ?> type, List<EntityExtent> extents) {
         var isThere = extents.stream().map(extent -> isPresent(type, extent)).toList();
@@ -215,9 +266,11 @@ public final class NodeHistory implements EntityHistory {
     private CompletableFuture<Boolean> isPresent(EntityType<?, ?> type, EntityExtent extent) {
         if (extent.deleted() == extent.head())
             return store.load(extent.entity(), SnapshotRange.ALL).thenApply(Optional::isPresent);
-        if (type.deletion().isEmpty() && (extent.deleted() == 0 || extent.deleted() + 1 < extent.head()))
+        if (!Purger.isNeededFor(type) && (extent.deleted() == 0 || extent.deleted() + 1 < extent.head()))
             return CompletableFuture.completedFuture(true);
-        return isTombstone(extent.entity(), extent.head()).thenApply(isDeleted -> !isDeleted);
+        return at(extent.entity(), extent.head())
+                .thenApply(last -> last.filter(entry -> entry.isTombstone() || OwnEvents.isExpiry(entry.event()))
+                        .isEmpty());
     }
 
     private static PastCommand past(EntityType<?, ?> type, OutcomeRecord known) {
@@ -231,7 +284,7 @@ public final class NodeHistory implements EntityHistory {
         return EntityName.prefixOf(type.name());
     }
 
-    private static PastEvent past(EntityType<?, ?> type, StoredEvent stored) {
+    private static PastEvent past(EntityType<?, ?> type, StoredEvent stored, boolean hasGap) {
         var record = StoredEvents.record(stored);
         return new PastEvent(
                 stored.entity().substring(prefix(type).length()),
@@ -239,7 +292,9 @@ public final class NodeHistory implements EntityHistory {
                 Instant.ofEpochMilli(record.getTimeMillis()),
                 record.getMethod(),
                 record.getTrace(),
-                StoredEvents.message(type, record));
+                StoredEvents.message(type, record),
+                OwnEvents.forgets(record, stored.revision()),
+                hasGap && record.hasCheckpoint());
     }
 
     /** Converts the exceptions of the store to those of {@link EntityHistory}. */

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntitySnapshots;
@@ -85,7 +86,7 @@ public final class StateReplayer {
         replayed.to(join(store.head(replayed.name)), null);
         // The last event of a command has its outcome. Events from other systems have no method.
         var last = replayed.last;
-        if (!last.getMethod().isEmpty() && !last.hasOutcome() && !CommandPipeline.isTombstone(last))
+        if (!last.getMethod().isEmpty() && !last.hasOutcome() && !OwnEvents.isOwn(last))
             throw new NotServing("the last command of " + replayed.name + " is not copied completely");
         return replayed.version(replyBytesMax);
     }
@@ -150,7 +151,7 @@ public final class StateReplayer {
                 for (var stored : page) {
                     var event = StoredEvents.require(stored);
                     var isNext = stored.revision() == pipeline.revision() + 1;
-                    if (!isNext && !CommandPipeline.isTombstone(event)) throw removed(revision);
+                    if (!isNext && !OwnEvents.needsNoPast(event)) throw removed(revision);
                     if (!isNext
                             && time != null
                             && Instant.ofEpochMilli(event.getTimeMillis()).isAfter(time))

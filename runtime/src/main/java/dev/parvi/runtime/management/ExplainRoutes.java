@@ -4,12 +4,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.entity.EntityType;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
+import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.Explanation;
 import dev.parvi.protobuf.Finding;
 import dev.parvi.protobuf.Shards;
@@ -21,8 +23,10 @@ import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.history.ShownRevisions;
 import dev.parvi.sharding.explain.Explainer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -44,10 +48,17 @@ public final class ExplainRoutes {
     private final EntitySnapshots snapshots;
     private final ConsumerAdmin consumers;
     private final List<String> types;
+    private final Map<String, EntityType<?, ?>> served = new HashMap<>();
     private final Supplier<List<Finding>> ofCluster;
     private final Map<String, String> unserved;
 
-    public ExplainRoutes(NodeComponents node, Explainer explainer, EntitySnapshots snapshots, ConsumerAdmin consumers) {
+    public ExplainRoutes(
+            NodeComponents node,
+            Explainer explainer,
+            EntitySnapshots snapshots,
+            ConsumerAdmin consumers,
+            List<EntityType<?, ?>> served) {
+        served.forEach(type -> this.served.put(type.name(), type));
         this.explainer = explainer;
         this.top = new RecentResult<>(() -> explainer.top(TOP_MAX));
         this.store = node.store();
@@ -73,7 +84,7 @@ public final class ExplainRoutes {
     }
 
     private Answer explain(String type, String id) {
-        var stored = stored(new EntityName(type, id).text());
+        var stored = stored(Objects.requireNonNull(served.get(type)), new EntityName(type, id).text());
         var known = explainer.explain(type, id).join().setStored(stored.join());
         if (known.getStored().getRevision() > 0) addConsumers(known, new EntityName(type, id).text());
         return json(Explainer.diagnosed(known).toBuilder().addAllFindings(ofCluster.get()));
@@ -87,10 +98,11 @@ public final class ExplainRoutes {
         }
     }
 
-    private CompletableFuture<StoredEntity> stored(String entity) {
+    private CompletableFuture<StoredEntity> stored(EntityType<?, ?> type, String entity) {
         return new ShownRevisions(store)
                 .head(entity)
                 .thenCombine(snapshots.load(entity, SnapshotRange.ALL), ExplainRoutes::stored)
+                .thenCompose(known -> RetentionRoutes.describe(new StoreAdapter(store), type, entity, known))
                 .orTimeout(STORE_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure ->
                         StoredEntity.newBuilder().setProblem(describe(failure)).build());

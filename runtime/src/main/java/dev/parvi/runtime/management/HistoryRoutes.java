@@ -4,12 +4,15 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.protobuf.Expiry;
+import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.Tombstone;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.history.ShownRevisions;
@@ -107,9 +110,12 @@ public final class HistoryRoutes {
         json.writeStringField("method", event.getMethod());
         json.writeStringField("principal", event.getPrincipal());
         json.writeStringField("trace", event.getTrace());
+        if (OwnEvents.forgets(event, stored.revision())) json.writeBooleanField("forgets", true);
         var message = StoredEvents.message(entity.type(), event);
         if (message == null) json.writeNullField("event");
         else if (message instanceof Tombstone) json.writeStringField("event", "deleted");
+        else if (message instanceof Expiry) json.writeStringField("event", "expired");
+        else if (message instanceof IdleEntity) json.writeStringField("event", "checkpoint");
         else StateView.of(message).writeTo(json, "event");
         json.writeEndObject();
     }

@@ -4,11 +4,12 @@ import { Line } from "./charts.js";
 import { Filters } from "./filters.js";
 import { html } from "./html.js";
 import { Facts, Problem, Table, EntityLink } from "./parts.js";
-import { afterPause, ask, clientPath } from "./node.js";
-import { millis, millisOf, rate } from "./text.js";
+import { afterPause, ask, clientPath, usePolled } from "./node.js";
+import { ago, bytes, count, millis, millisOf, rate } from "./text.js";
 
 const PAGE = 50;
 const TYPING_PAUSE = 200;
+const SIZE_INTERVAL = 60_000;
 const NOTHING = { entities: [], next: "", failure: null, isDone: false };
 
 export function EntitiesPage({ path, cluster }) {
@@ -23,6 +24,7 @@ export function EntitiesPage({ path, cluster }) {
     </nav>
     <${TypeFigures} type=${type} cluster=${cluster} />
     <h2>In the store</h2>
+    <${TypeStorage} key=${"size of " + type} type=${type} />
     <${EntityList} key=${type} type=${type} />
   `;
 }
@@ -70,6 +72,19 @@ function TypeFigures({ type, cluster }) {
       ]}
     />`}
   `;
+}
+
+function TypeStorage({ type }) {
+  const { data } = usePolled(`/retention/${type}`, SIZE_INTERVAL);
+  if (!data) return null;
+  return html`<${Facts}
+    facts=${[
+      ["size", `${data.next ? "at least " : ""}${count(data.entities)} ids, ${count(data.events)} events, about ${bytes(Number(data.bytes))}`],
+      ["retention", data.retention],
+      ["old data removed", data.complete && ago(data.complete)],
+      ["old data waits", data.reasons.join("; ")],
+    ]}
+  />`;
 }
 
 function EntityList({ type }) {

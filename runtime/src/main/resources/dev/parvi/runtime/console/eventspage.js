@@ -38,7 +38,7 @@ export function EventsPage({ cluster }) {
           html`<${EntityLink} name=${event.name} />`,
           html`<a href=${timelineLink(event.name, event.revision)} title="Causes and effects">${event.revision}</a>`,
           event.method ?? "",
-          html`<code>${event.deleted ? "deleted" : event.hidden ? "hidden" : JSON.stringify(event.event)}</code>${unreadable(event)}`,
+          html`<code>${event.deleted ? "deleted" : event.expired ? "expired" : event.hidden ? "hidden" : JSON.stringify(event.event)}</code>${unreadable(event)}`,
         ],
       }))}
     />

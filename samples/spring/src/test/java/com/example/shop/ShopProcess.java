@@ -58,7 +58,9 @@ final class ShopProcess implements AutoCloseable {
 
     private void awaitPort() throws IOException {
         await().atMost(LIMIT)
-                .until(this::log, text -> !process.isAlive() || PORT.matcher(text).find());
+                .until(
+                        this::log,
+                        text -> !process.isAlive() || PORT.matcher(text).find());
         var port = PORT.matcher(log());
         if (!port.find()) throw new IllegalStateException("The shop has not started:\n" + log());
         url = "http://127.0.0.1:" + port.group(1);

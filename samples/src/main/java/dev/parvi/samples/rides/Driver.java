@@ -20,11 +20,9 @@ public final class Driver extends DriverEntity {
     @Override
     protected Effect<DriverStatus> move(DriverState state, MoveRequest command, CommandContext context) {
         var position = command.getPosition();
-        if (!(Math.abs(position.getLatitude()) <= 90))
-            return reject(INVALID_ARGUMENT, "position.latitude", "latitude must be -90 to 90");
-        if (!(Math.abs(position.getLongitude()) <= 180))
-            return reject(INVALID_ARGUMENT, "position.longitude", "longitude must be -180 to 180");
-        if (position.getSequence() < 1) return reject(INVALID_ARGUMENT, "position.sequence", "sequence starts at 1");
+        var fault = Cells.faultOf(position);
+        if (fault.isPresent())
+            return reject(INVALID_ARGUMENT, fault.get().field(), fault.get().message());
         if (position.getSequence() <= state.getPosition().getSequence()) return reply(status(state, context));
         return persist(moved(position)).thenReply(after -> status(after, context));
     }

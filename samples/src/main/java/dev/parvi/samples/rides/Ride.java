@@ -54,6 +54,15 @@ public final class Ride extends RideEntity {
         };
     }
 
+    @Override
+    protected Effect<RideView> anonymize(RideState state, AnonymizeRequest command, CommandContext context) {
+        return switch (state.getStatus()) {
+            case RIDE_STATUS_PAID, RIDE_STATUS_UNPAID, RIDE_STATUS_UNSERVED ->
+                persist(anonymized()).thenForget().thenReply(Ride::view);
+            default -> reject(FAILED_PRECONDITION, "the ride has not ended");
+        };
+    }
+
     private Effect<RideView> from(RideStatus required, RideState state, RideEvent event) {
         if (state.getStatus() != required) return reject(FAILED_PRECONDITION, "the ride is " + state.getStatus());
         return persist(event).thenReply(Ride::view);
@@ -96,6 +105,14 @@ public final class Ride extends RideEntity {
         return state.toBuilder()
                 .setStatus(result.getStatus())
                 .setDetail(result.getDetail())
+                .build();
+    }
+
+    @Override
+    protected RideState anonymized(RideState state, Anonymized event) {
+        return state.toBuilder()
+                .setTrip(state.getTrip().toBuilder().clearRider().clearPickup())
+                .clearDetail()
                 .build();
     }
 

@@ -36,6 +36,11 @@ public record Application(
         UnaryOperator<DeliveryStore> workerStores,
         UnaryOperator<Ownership> ownerships,
         boolean hasRoster) {
+    boolean hasRetention() {
+        return entities.values().stream()
+                .anyMatch(entity -> entity.type().retention().isDeclared());
+    }
+
     Entity<?, ?> entity(String type) {
         var entity = entities.get(type);
         if (entity == null) throw new IllegalArgumentException("the simulation has no entity of the type " + type);

@@ -4,15 +4,21 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.KeyTimes;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.delivery.DeliveryContext;
+import dev.parvi.entity.delivery.EntityLogs;
 import dev.parvi.entity.delivery.Positions;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.outcomes.OutcomeLog;
 import dev.parvi.entity.outcomes.RetryPolicy;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.OutcomeRecord;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,14 +79,51 @@ final class Checks {
         // A purge stores outcomes again, without their content.
         if (outcome.getRequestDigest().isEmpty()) return;
         for (var earlier : disk.history(entity))
-            if (earlier != entry && isSameCommand(earlier.event().getOutcome(), outcome, isEntity))
+            if (earlier != entry
+                    && !mayBeForgotten(earlier)
+                    && isSameCommand(earlier.event().getOutcome(), outcome, isEntity))
                 loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity
                         + (isEntity ? " twice" : ", and has another outcome too"));
         if (!isEntity) return;
         for (var earlier : disk.history(OutcomeLog.PREFIX + entity))
-            if (isSameCommand(earlier.event().getOutcome(), outcome, false))
+            if (!mayBeForgotten(earlier) && isSameCommand(earlier.event().getOutcome(), outcome, false))
                 loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity
                         + ", and has another outcome too");
+    }
+
+    /** A key that a client or a consumer has chosen without a time is only known as long as its outcome is stored. */
+    private boolean mayBeForgotten(Logs.Entry earlier) {
+        if (earlier.revision() > disk.erased(earlier.log()) || !hasRetention(EntityLogs.entityOf(earlier.log())))
+            return false;
+        var outcome = earlier.event().getOutcome();
+        return Origin.of(outcome)
+                .event()
+                .map(event -> !outcome.getIdempotencyKey().startsWith(event.consumer() + "/"))
+                .orElse(outcome.getKeyMillis() == KeyTimes.NONE);
+    }
+
+    private boolean hasRetention(String entity) {
+        return application.entity(Disk.typeOf(entity)).type().retention().isDeclared();
+    }
+
+    /** An entity that was recovered from a checkpoint equals a twin that has applied all events. */
+    void requireLikeTwin(String entity, CommandPipeline<?, ?> recovered) {
+        if (!hasRetention(entity)) return;
+        var code = application.entity(Disk.typeOf(entity));
+        var twin = CommandPipeline.of(
+                code, EntityName.parse(entity).id(), new CommandPipeline.Limits(2, Duration.ofDays(1)));
+        for (var entry : disk.history(entity).subList(0, (int) recovered.revision())) {
+            var event = entry.event().toBuilder();
+            if (!OwnEvents.isOwn(entry.event())) event.clearCheckpoint();
+            else if (event.hasCheckpoint())
+                event.getCheckpointBuilder()
+                        .setState(
+                                (OwnEvents.isExpiry(entry.event()) ? code.type().initialState() : twin.state())
+                                        .toByteString());
+            twin.replay(event.build(), entry.revision());
+        }
+        if (!twin.state().equals(recovered.state()))
+            loop.fail(entity + " differs at revision " + recovered.revision() + " from a twin that has all events");
     }
 
     /** Several events may share an accepted command by choosing its key, but each has its own rejection. */
@@ -122,11 +165,16 @@ final class Checks {
         if (outcome instanceof CommandOutcome.Completed completed && !isStored(command, completed.revision(), events))
             loop.fail(Lines.of(command) + " was acknowledged, but is not stored");
         if (!command.hasFinalOutcome()) return;
+        // The sender finds out what an expired key means. A query whose answer was removed may get a new one.
+        if (outcome instanceof Rejection expired && expired.code() == Rejection.Code.KEY_EXPIRED) return;
+        if (command.method().isQuery()
+                && hasRetention(command.entity())
+                && disk.erased(OutcomeLog.PREFIX + command.entity()) > 0) return;
         var isFinal = RetryPolicy.of(command, outcome) == RetryPolicy.Verdict.FINAL;
         if (isFinal || outcome instanceof Rejection rejection && rejection.code() == Rejection.Code.KEY_REUSED)
             timers.onAnswered(command);
         var first = isFinal ? outcomes.putIfAbsent(Key.of(command), outcome) : null;
-        if (first != null && !isSame(first, outcome, isDeleted(command.entity())))
+        if (first != null && !isSame(first, outcome, mayLackReplies(command.entity())))
             loop.fail(Lines.of(command) + " has two outcomes: " + Lines.of(first) + ", and then " + Lines.of(outcome));
     }
 
@@ -154,8 +202,14 @@ final class Checks {
     /** The events of an entity are delivered in order. */
     void onDelivery(Delivered event) {
         var before = event.at(event.revision() - 1);
-        if (before.revision() > disk.erased(event.entity()) && !handled.contains(before))
+        if (before.revision() > disk.erased(event.entity()) && !isHandled(before))
             loop.fail(event + " was delivered before the event that precedes it was handled");
+    }
+
+    /** Consumers do not get the checkpoint of an idle entity. */
+    private boolean isHandled(Delivered event) {
+        return handled.contains(event)
+                || disk.history(event.entity()).get((int) event.revision() - 1).has(IdleEntity.getDefaultInstance());
     }
 
     void onHandled(Delivered event, DeliveryContext context, boolean mayDiffer) {
@@ -171,6 +225,10 @@ final class Checks {
 
     /** No event is purged before it is handled. A consumer that a release adds during a purge cannot expect that. */
     void onPurge(String entity, long revision, List<EventConsumer<?>> consumers) {
+        if (disk.read(entity, revision + 1, revision + 1, 1).stream()
+                .noneMatch(first -> OwnEvents.needsNoPast(first.event())))
+            loop.fail(
+                    entity + " was removed up to " + revision + ", although the next event does not contain its state");
         var names = Cluster.namesOf(Disk.typeOf(entity), application.consumers());
         for (var consumer : consumers) {
             var event = names.contains(consumer.name()) ? unhandled(consumer, entity, revision) : null;
@@ -182,14 +240,12 @@ final class Checks {
         if (!consumer.receivesOldEvents() || !consumer.type().name().equals(Disk.typeOf(entity))) return null;
         var name = consumer.name();
         for (var revision = disk.erased(entity) + 1; revision <= last; revision++)
-            if (!handled.contains(new Delivered(name, entity, revision))) return new Delivered(name, entity, revision);
+            if (!isHandled(new Delivered(name, entity, revision))) return new Delivered(name, entity, revision);
         return null;
     }
 
-    boolean isDeleted(String entity) {
-        var history = disk.history(entity);
-        return !history.isEmpty()
-                && CommandPipeline.isTombstone(history.get(history.size() - 1).event());
+    boolean mayLackReplies(String entity) {
+        return disk.isDeleted(entity) || disk.forgotten(entity) > 0;
     }
 
     /** Returns an event that is not handled or a purge that has not ended, or null. */
@@ -200,7 +256,9 @@ final class Checks {
                 var event = unhandled(consumer, entity, disk.head(entity));
                 if (event != null) return event + " is not handled";
             }
-            if (isDeleted(entity) && disk.erased(entity) < disk.head(entity) - 1)
+            if (disk.erased(entity) < disk.forgotten(entity) - 1)
+                return entity + " has forgotten events that are still stored";
+            if (disk.isDeleted(entity) && disk.erased(entity) < disk.head(entity) - 1)
                 return entity + " is deleted, but not purged";
         }
         return null;

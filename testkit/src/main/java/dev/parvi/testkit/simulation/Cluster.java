@@ -54,6 +54,7 @@ final class Cluster {
         for (var n = 0; n < run.size(); n++) nodes.add(newNode());
         sharding.onStarted(nodes);
         assign();
+        Removals.start(this);
     }
 
     private SimulatedNode newNode() {
@@ -137,7 +138,7 @@ final class Cluster {
         }
         var node = loop.oneOf(nodes);
         for (var entity : application().entities().values())
-            if (entity.type().deletion().isPresent())
+            if (Purger.isNeededFor(entity.type()))
                 assign(Purger.nameOf(entity.type()), new Purger<>(entity.type(), node.store()), node);
     }
 
@@ -213,7 +214,7 @@ final class Cluster {
         return workers.stream()
                 .filter(worker -> worker.number() == workerOf(entity)
                         && worker.consumer().type().name().equals(type)
-                        && (!(worker.consumer() instanceof Purger) || checks.isDeleted(entity)))
+                        && (!(worker.consumer() instanceof Purger) || checks.mayLackReplies(entity)))
                 .toList();
     }
 

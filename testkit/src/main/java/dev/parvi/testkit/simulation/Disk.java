@@ -1,6 +1,7 @@
 package dev.parvi.testkit.simulation;
 
 import dev.parvi.entity.KeySpelling;
+import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.outcomes.Logs.Entry;
 import dev.parvi.entity.outcomes.OutcomeLog;
@@ -29,9 +30,9 @@ final class Disk {
         return copy;
     }
 
-    /** Removes what an export without the progress of consumers leaves out, such as that of an earlier release. */
-    void keepExported() {
-        timers.clear();
+    /** Removes what an export without the progress of consumers leaves out, such as that of an earlier release. Timers of removed events remain. */
+    void keepExported(boolean hasRetention) {
+        if (!hasRetention) timers.clear();
         logs.keySet().removeIf(name -> name.startsWith(PositionLog.PREFIX) || name.equals(Roster.LOG));
         logs.forEach((name, log) -> {
             if (name.startsWith(OutcomeLog.PREFIX))
@@ -50,6 +51,27 @@ final class Disk {
     /** Returns the ids, with their types, of all entities that have events. */
     List<String> entities() {
         return logs.keySet().stream().filter(Disk::isEntity).toList();
+    }
+
+    /** Returns the logs with this prefix after the cursor, in the order of their names. */
+    List<DeliveryStore.Extent> list(String prefix, String cursor, int max) {
+        return logs.keySet().stream()
+                .filter(name -> name.startsWith(prefix) && name.compareTo(cursor) > 0)
+                .sorted()
+                .limit(max)
+                .map(name -> new DeliveryStore.Extent(name, head(name), erased(name)))
+                .toList();
+    }
+
+    boolean isDeleted(String entity) {
+        var history = history(entity);
+        return !history.isEmpty() && history.get(history.size() - 1).isTombstone();
+    }
+
+    /** Returns the place of the entity's last erasure or expiry, or 0. */
+    long forgotten(String entity) {
+        var history = history(entity);
+        return history.isEmpty() ? 0 : history.get(history.size() - 1).event().getForgotten();
     }
 
     long head(String log) {

@@ -62,6 +62,7 @@ final class EntityCopy implements Owner<Pending>, CommandPipeline.Archive {
 
     private void onRecovered(List<Logs.Entry> history) {
         for (var entry : history) pipeline.replay(entry.event(), entry.revision());
+        cluster.checks().requireLikeTwin(entity, pipeline);
         var waiting = Objects.requireNonNull(early);
         early = null;
         onStored(pipeline.revision());

@@ -3,10 +3,10 @@ package dev.parvi.testkit.simulation;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import dev.parvi.entity.CommandOutcome;
-import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.delivery.Schedule;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.ownership.Roster;
@@ -46,7 +46,7 @@ final class Lines {
 
     private static String content(Logs.Entry entry, Application application) {
         var event = entry.event();
-        if (Disk.isEntity(entry.log()) && !CommandPipeline.isTombstone(event))
+        if (Disk.isEntity(entry.log()) && !OwnEvents.isOwn(event))
             return of(entry.payload(
                     application.entity(Disk.typeOf(entry.log())).type().event()));
         if (entry.log().equals(Roster.LOG)) {

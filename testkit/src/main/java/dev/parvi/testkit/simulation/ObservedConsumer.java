@@ -6,6 +6,8 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.delivery.DeliveryContext;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.protobuf.EventsRemoved;
+import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.Tombstone;
 import java.util.concurrent.CompletableFuture;
 
@@ -50,6 +52,16 @@ final class ObservedConsumer<E extends Message> extends EventConsumer<E> {
     @Override
     protected void deleted(EventContext context) throws Exception {
         observe(Tombstone.getDefaultInstance(), (DeliveryContext) context);
+    }
+
+    @Override
+    protected void entityExpired(EventContext context) throws Exception {
+        observe(Expiry.getDefaultInstance(), (DeliveryContext) context);
+    }
+
+    @Override
+    protected void startedFromState(EventContext context) throws Exception {
+        observe(EventsRemoved.getDefaultInstance(), (DeliveryContext) context);
     }
 
     private void observe(Message event, DeliveryContext context) throws Exception {

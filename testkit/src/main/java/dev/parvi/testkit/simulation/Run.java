@@ -166,7 +166,7 @@ final class Run {
         loop.trace(() -> "all nodes crash, and the operator "
                 + (isImport ? "imports the backup" : "restores the database on another server"));
         cluster.stop();
-        if (isImport) backup.keepExported();
+        if (isImport) backup.keepExported(application.hasRetention());
         cluster = new Cluster(this, backup, checks, ++restores);
         network.awaited(5_000);
         if (isImport) {
@@ -199,6 +199,7 @@ final class Run {
     private void calm() {
         loop.trace(() -> "the faults end");
         network.setFaulty(false);
+        network.awaited(Removals.awaitedMillis(application));
         cluster.nodes().forEach(node -> node.setClockError(0));
     }
 
@@ -209,6 +210,7 @@ final class Run {
         if (unfinished == null && clients.areWaiting()) unfinished = "a command of a client has no outcome";
         if (unfinished == null) unfinished = cluster.checks().unfinished(declared);
         if (unfinished == null) unfinished = cluster.behind();
+        if (unfinished == null) unfinished = Removals.unfinished(cluster);
         var isAtRest = unfinished == null;
         var calm = loop.now() - calmAt;
         if (isAtRest && wasAtRest) end();

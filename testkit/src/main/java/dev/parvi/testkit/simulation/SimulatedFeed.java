@@ -57,6 +57,11 @@ final class SimulatedFeed {
                 .orElse(0);
     }
 
+    /** Returns the time until all stored events have appeared. */
+    long delay() {
+        return items.isEmpty() ? 0 : Math.max(0, items.get(items.size() - 1).appearsAt - loop.now());
+    }
+
     void stall(long millis) {
         nextAt = Math.max(nextAt, loop.now() + millis);
     }

@@ -108,7 +108,7 @@ final class StoreConnection implements DeliveryStore {
                 var id = EntityName.parse(name).id();
                 var pipeline = CommandPipeline.of(entity, id, cluster.limits());
                 disk.history(name).forEach(entry -> pipeline.replay(entry.event(), entry.revision()));
-                if (!pipeline.isDeleted()) states.put(id, pipeline.state());
+                if (!pipeline.isDeleted() && !pipeline.isExpired()) states.put(id, pipeline.state());
             }
             return MemoryLists.page(list, states);
         });
@@ -169,6 +169,28 @@ final class StoreConnection implements DeliveryStore {
     @Override
     public CompletableFuture<String> feedEnd() {
         return request(cluster.feed()::end);
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitFeed() {
+        var fed = new CompletableFuture<Void>();
+        node.after(cluster.feed().delay(), () -> fed.complete(null));
+        return fed;
+    }
+
+    @Override
+    public CompletableFuture<Listing> list(String prefix, String cursor, int max) {
+        return request(() -> {
+            var size = network.repeats() ? 2 : max;
+            var logs = disk.list(prefix, cursor, size);
+            return new Listing(
+                    logs, logs.size() < size ? "" : logs.get(size - 1).log());
+        });
+    }
+
+    @Override
+    public boolean listsByPrefix() {
+        return false;
     }
 
     @Override

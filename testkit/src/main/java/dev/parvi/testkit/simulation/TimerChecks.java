@@ -111,7 +111,7 @@ final class TimerChecks {
                     loop.fail(timer + " was sent, although revision " + cancelledBy + " had cancelled it in time");
             });
             if (cancelledBy == Long.MAX_VALUE
-                    && disk.erased(entity) == 0
+                    && !disk.isDeleted(entity)
                     && timer.timeMillis <= horizonMillis
                     && !isAnswered(key, timer, horizonMillis)) loop.fail(timer + " never got an outcome");
         });
@@ -128,7 +128,7 @@ final class TimerChecks {
     private boolean isAnswered(Checks.Key key, Planned timer, long horizonMillis) {
         if (timer.times == null) return answered.contains(key);
         var last = timer.times.latest(timer.first, Instant.ofEpochMilli(horizonMillis));
-        return disk.erased(key.receiver()) > 0
+        return disk.isDeleted(key.receiver())
                 || answered.stream()
                         .anyMatch(each -> isOf(key, each) && each.key().compareTo(last.idempotencyKey()) >= 0);
     }

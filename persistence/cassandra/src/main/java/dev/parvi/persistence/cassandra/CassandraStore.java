@@ -177,6 +177,17 @@ final class CassandraStore implements EventStore {
     }
 
     @Override
+    public CompletableFuture<Void> skipTo(String entity, long revision) {
+        return writes.change(
+                entity, () -> lists.purge(entity).thenCompose(purged -> deletions.skipTo(entity, revision)));
+    }
+
+    @Override
+    public boolean listsByPrefix() {
+        return false;
+    }
+
+    @Override
     public CompletableFuture<Void> save(Snapshot snapshot, int kept) {
         return reading(() -> snapshots.save(snapshot, kept));
     }

@@ -1,6 +1,7 @@
 package dev.parvi.persistence.cassandra;
 
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.Futures;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,6 +27,28 @@ final class Deletions {
 
     CompletableFuture<Void> deleteTo(String entity, long revision) {
         return mark(entity, revision, 1).whenComplete((done, failure) -> partitions.forget(entity));
+    }
+
+    /** Adds a sealed partition that stands for the events up to this revision. Deleting all events seals the partition before it. */
+    CompletableFuture<Void> skipTo(String entity, long revision) {
+        return conditionalWrites
+                .recover(entity)
+                .thenCompose(before -> before.head() >= revision
+                        ? Futures.done()
+                        : deleteTo(entity, revision)
+                                .thenCompose(deleted -> conditionalWrites.recover(entity))
+                                .thenCompose(tail -> {
+                                    var next = tail.isSealed() ? tail.next() : tail;
+                                    fences.release(entity);
+                                    return conditionalWrites.agree(
+                                            entity,
+                                            next,
+                                            cql.agree(entity, next, next.skippedTo(revision, fences.self())));
+                                })
+                                .thenAccept(isSkipped -> {
+                                    if (!isSkipped) throw new NotServing("another node writes to " + entity);
+                                }))
+                .whenComplete((done, failure) -> partitions.forget(entity));
     }
 
     private CompletableFuture<Void> mark(String entity, long revision, int tries) {

@@ -94,8 +94,24 @@ final class EntityFeedReader {
                     && reading.certain < partition.term().timestamp(partition.head()))
                 return makeCertain(reading, partition);
             if (!reading.isBehind(partition)) return CompletableFuture.completedFuture(null);
-            return read(reading);
+            var isEmptied = reading.bucket > partition.bucket() && partition.deleted() >= partition.head();
+            return isEmptied ? skipEmptied(reading) : read(reading);
         });
+    }
+
+    /** An entity with retention has any number of emptied partitions. */
+    private CompletableFuture<Void> skipEmptied(Reading reading) {
+        var entity = reading.part.entity;
+        return partitions
+                .last(entity)
+                .thenCompose(last -> partitions.firstKept(entity, last))
+                .thenCompose(first -> {
+                    if (first.bucket() > reading.bucket) {
+                        reading.bucket = first.bucket();
+                        reading.next = Math.max(reading.next, first.first());
+                    }
+                    return read(reading);
+                });
     }
 
     /** Ensures that the last plain append is delivered completely or not at all. */

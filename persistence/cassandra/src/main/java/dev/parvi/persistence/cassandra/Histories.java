@@ -112,12 +112,21 @@ final class Histories {
 
     /** Returns the events whose key has one of these hashes, newest first. */
     CompletableFuture<List<StoredEvent>> find(String entity, List<Long> keyHashes, PartitionState tail) {
-        return findFrom(entity, keyHashes, tail, tail.bucket(), new ArrayList<>(1));
+        var first = tail.deleted() == 0
+                ? CompletableFuture.completedFuture(0L)
+                : partitions.firstKept(entity, tail).thenApply(PartitionState::bucket);
+        return first.thenCompose(
+                bucket -> findFrom(entity, keyHashes, tail, bucket, tail.bucket(), new ArrayList<>(1)));
     }
 
     private CompletableFuture<List<StoredEvent>> findFrom(
-            String entity, List<Long> keyHashes, PartitionState tail, long bucket, List<StoredEvent> found) {
-        if (bucket < 0) return CompletableFuture.completedFuture(found);
+            String entity,
+            List<Long> keyHashes,
+            PartitionState tail,
+            long first,
+            long bucket,
+            List<StoredEvent> found) {
+        if (bucket < first) return CompletableFuture.completedFuture(found);
         var revisions = new ArrayList<Long>(1);
         return requests.send(cql.findKeys(entity, bucket, keyHashes))
                 .thenCompose(rows -> drain(rows, row -> revisions.add(row.getLong("revision"))))
@@ -130,7 +139,7 @@ final class Histories {
                     revisions.sort(Comparator.reverseOrder());
                     return fetch(entity, bucket, revisions, found);
                 })
-                .thenCompose(fetched -> findFrom(entity, keyHashes, tail, bucket - 1, found));
+                .thenCompose(fetched -> findFrom(entity, keyHashes, tail, first, bucket - 1, found));
     }
 
     private CompletableFuture<Void> fetch(String entity, long bucket, List<Long> revisions, List<StoredEvent> found) {

@@ -136,17 +136,19 @@ final class Lists implements ListStore {
         return versions.forAppend(entity)
                 .thenCompose(newest -> newest.counting()
                         .map(counting -> retire(entity, newest.settled(), Optional.empty(), counting)
-                                .thenCompose(retired -> purgeBefore(entity, counting.revision(), counting)))
+                                .thenCompose(retired -> purgeBefore(newest.extent(), counting.revision(), counting)))
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
-    private CompletableFuture<Void> purgeBefore(String entity, long revision, Version counting) {
-        if (revision <= 1) return CompletableFuture.completedFuture(null);
-        var from = revision - PURGED_AT_ONCE;
+    /** The versions of deleted events were purged with them. */
+    private CompletableFuture<Void> purgeBefore(EntityExtent extent, long revision, Version counting) {
+        if (revision <= extent.deleted() + 1) return CompletableFuture.completedFuture(null);
+        var entity = extent.entity();
+        var from = Math.max(extent.deleted(), revision - PURGED_AT_ONCE);
         return requests.sendForAll(cql.findVersions(entity, from, revision))
                 .thenCompose(
                         rows -> retire(entity, rows.stream().map(Version::of).toList(), Optional.empty(), counting))
-                .thenCompose(retired -> purgeBefore(entity, from, counting));
+                .thenCompose(retired -> purgeBefore(extent, from, counting));
     }
 
     /** Takes the timestamp from the version that counts, not from the clock: it must be earlier than that of an append that is running. */

@@ -144,6 +144,14 @@ final class PartitionState {
         return new PartitionState(after);
     }
 
+    /** Returns the state after a conditional write by this store that moves the head past events which count as deleted. */
+    PartitionState skippedTo(long revision, UUID self) {
+        var after = new Draft(is);
+        after.head = revision;
+        after.from = revision + 1;
+        return new PartitionState(after).afterConditionalWrite(true, revision, self);
+    }
+
     /** Returns the state without the last append. The append before it was acknowledged, so the feed is certain to find that one. */
     PartitionState withoutLast() {
         var before = new Draft(is);

@@ -74,6 +74,11 @@ final class Partitions {
         return holding(entity, revision, 0, last.bucket() - 1);
     }
 
+    /** Returns the first partition with events that are not deleted, or the last one. */
+    CompletableFuture<PartitionState> firstKept(String entity, PartitionState last) {
+        return holding(entity, last.deleted() + 1, last);
+    }
+
     private CompletableFuture<PartitionState> lastAfter(String entity, PartitionState known, long leap) {
         return at(entity, known.bucket() + leap).thenCompose(next -> {
             if (next.exists())

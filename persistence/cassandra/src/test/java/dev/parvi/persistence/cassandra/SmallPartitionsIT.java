@@ -42,6 +42,20 @@ final class SmallPartitionsIT {
     }
 
     @Test
+    void the_owner_keeps_appending_while_another_node_removes_old_events() {
+        try (var owner = OneNode.open(url);
+                var remover = OneNode.open(url)) {
+            var writer = new StoreClient(owner);
+            for (var head = 0; head < 60; head++) {
+                assertThat(writer.append("a", head, "w", "e" + head)).isEqualTo(new Appended(head + 1));
+                if (head % 10 == 9) get(remover.deleteTo("a", head - 1));
+            }
+
+            assertThat(writer.records("a")).containsExactly("e58", "e59");
+        }
+    }
+
+    @Test
     void a_stale_owner_is_fenced_at_the_boundary_of_partitions() {
         client.append("a", 0, "old", "1", "2");
         try (var other = OneNode.open(url, SMALL)) {

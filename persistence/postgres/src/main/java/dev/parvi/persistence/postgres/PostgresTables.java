@@ -68,8 +68,11 @@ final class PostgresTables implements SqlTables {
                 BEGIN + "INSERT INTO entity(id) SELECT unnest(?::text[]) ON CONFLICT (id) DO NOTHING; " + LOCK);
         findEvents = connection.prepareStatement(
                 "SELECT writer, record FROM event WHERE entity = ? AND revision BETWEEN ? AND ? ORDER BY revision");
-        deleteEvents = connection.prepareStatement("DELETE FROM event WHERE entity = ? AND revision BETWEEN ? AND ?");
-        rememberDeletion = connection.prepareStatement("UPDATE entity SET deleted = ? WHERE number = ?");
+        deleteEvents = connection.prepareStatement(
+                "DELETE FROM event WHERE entity = ? AND revision <= (SELECT max(revision) FROM"
+                        + " (SELECT revision FROM event WHERE entity = ? AND revision <= ? ORDER BY revision LIMIT "
+                        + DELETED_MAX + ") AS first)");
+        rememberDeletion = connection.prepareStatement("UPDATE entity SET deleted = ?, head = ? WHERE number = ?");
         snapshots = new SqlSnapshots(connection);
         timers = new SqlTimers(connection);
         entries = new EntryBatch(connection);
@@ -143,21 +146,36 @@ final class PostgresTables implements SqlTables {
     }
 
     @Override
-    public void deleteTo(String entity, long revision) throws SQLException {
+    public boolean deleteTo(String entity, long revision) throws SQLException {
         var row = rows.get(entity);
-        if (row == null) return;
-        var last = Math.min(revision, row.head);
-        if (last <= row.deleted) return;
+        if (row == null) return false;
         flush();
-        wrote = true;
+        var last = Math.min(revision, row.head);
+        if (last > row.deleted) markDeleted(row, last);
         deleteEvents.setLong(1, row.number);
-        deleteEvents.setLong(2, row.deleted + 1);
-        deleteEvents.setLong(3, last);
-        deleteEvents.executeUpdate();
-        rememberDeletion.setLong(1, last);
-        rememberDeletion.setLong(2, row.number);
+        deleteEvents.setLong(2, row.number);
+        deleteEvents.setLong(3, row.deleted);
+        var count = deleteEvents.executeUpdate();
+        wrote |= count > 0;
+        return count == DELETED_MAX;
+    }
+
+    @Override
+    public void skipTo(String entity, long revision) throws SQLException {
+        var row = Objects.requireNonNull(rows.get(entity), "the task adds its entity");
+        if (row.head >= revision) return;
+        flush();
+        row.head = revision;
+        markDeleted(row, revision);
+    }
+
+    private void markDeleted(Row row, long revision) throws SQLException {
+        wrote = true;
+        rememberDeletion.setLong(1, revision);
+        rememberDeletion.setLong(2, row.head);
+        rememberDeletion.setLong(3, row.number);
         rememberDeletion.executeUpdate();
-        row.deleted = last;
+        row.deleted = revision;
     }
 
     @Override

@@ -36,8 +36,8 @@ final class SqliteKeys {
         add = connection.prepareStatement(
                 "INSERT OR IGNORE INTO indexed_key SELECT entity, key_hash, position FROM event"
                         + " WHERE entity = ? AND revision > ? AND key_hash IS NOT NULL");
-        delete = connection.prepareStatement("DELETE FROM indexed_key WHERE entity = ?1"
-                + " AND position <= (SELECT position FROM event WHERE entity = ?1 AND revision = ?2)");
+        delete = connection.prepareStatement("DELETE FROM indexed_key WHERE entity = ?1 AND (key_hash, position) IN"
+                + " (SELECT key_hash, position FROM event WHERE entity = ?1 AND revision <= ?2)");
     }
 
     /** Returns null if the file still has the SQL index. This cannot change while the connection is open. */

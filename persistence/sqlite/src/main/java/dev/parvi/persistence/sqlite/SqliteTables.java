@@ -1,11 +1,13 @@
 package dev.parvi.persistence.sqlite;
 
+import com.google.protobuf.ByteString;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.util.BoundedMaps;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventLog.Fenced;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
@@ -17,6 +19,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,7 @@ final class SqliteTables implements SqlTables {
     private final PreparedStatement addEntity;
     private final PreparedStatement addEvent;
     private final PreparedStatement findEvents;
+    private final PreparedStatement findFirst;
     private final PreparedStatement deleteEvents;
     private final PreparedStatement emptyEvent;
     private final PreparedStatement rememberDeletion;
@@ -48,6 +52,7 @@ final class SqliteTables implements SqlTables {
                 "INSERT INTO event(entity, revision, writer, record, checksum, key_hash) VALUES (?, ?, ?, ?, ?, ?)");
         findEvents = connection.prepareStatement("SELECT writer, record FROM event"
                 + " WHERE entity = ? AND revision BETWEEN ? AND ? ORDER BY revision");
+        findFirst = connection.prepareStatement("SELECT min(revision) FROM event WHERE entity = ?");
         deleteEvents = connection.prepareStatement("DELETE FROM event WHERE entity = ? AND revision <= ?");
         emptyEvent = connection.prepareStatement(
                 "UPDATE event SET record = ?, checksum = ?, key_hash = NULL WHERE entity = ? AND revision = ?");
@@ -106,20 +111,47 @@ final class SqliteTables implements SqlTables {
     }
 
     @Override
-    public void deleteTo(String entity, long revision) throws SQLException {
+    public boolean deleteTo(String entity, long revision) throws SQLException {
         var row = find(entity);
         var last = Math.min(revision, row.head);
-        if (last <= row.deleted) return;
+        var isNew = last > row.deleted;
+        if (isNew) markDeleted(row, last);
+        var first = firstRow(row);
+        if (!isNew && (first > row.deleted || first == row.head)) return false;
         wrote = true;
-        if (keys != null) keys.deleteTo(row.number, last);
+        var end = Math.min(row.deleted, first + DELETED_MAX);
+        if (keys != null) keys.deleteTo(row.number, end);
         deleteEvents.setLong(1, row.number);
-        deleteEvents.setLong(2, Math.min(last, row.head - 1));
+        deleteEvents.setLong(2, Math.min(end, row.head - 1));
         deleteEvents.executeUpdate();
-        if (last == row.head) emptyHead(row);
-        rememberDeletion.setLong(1, last);
+        if (end == row.head) emptyHead(row);
+        return end < row.deleted;
+    }
+
+    private long firstRow(Heads.Row row) throws SQLException {
+        findFirst.setLong(1, row.number);
+        try (var rows = findFirst.executeQuery()) {
+            return rows.next() ? rows.getLong(1) : 0;
+        }
+    }
+
+    private void markDeleted(Heads.Row row, long revision) throws SQLException {
+        wrote = true;
+        rememberDeletion.setLong(1, revision);
         rememberDeletion.setLong(2, row.number);
         rememberDeletion.executeUpdate();
-        row.deleted = last;
+        row.deleted = revision;
+    }
+
+    /** The head is the revision of the last row, so an empty one is added. */
+    @Override
+    public void skipTo(String entity, long revision) throws SQLException {
+        var row = find(entity);
+        if (row.head >= revision) return;
+        number(entity, row);
+        addEvent(row, new Append(entity, revision - 1, "", List.of(new EventStore.Record(ByteString.EMPTY, ""))), 0, 0);
+        row.head = revision;
+        markDeleted(row, revision);
     }
 
     @Override

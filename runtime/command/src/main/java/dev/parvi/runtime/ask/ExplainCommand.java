@@ -67,9 +67,20 @@ public final class ExplainCommand implements Callable<Integer> {
         return StartFailure.Exit.OK.code();
     }
 
-    private static void print(String answer, PrintWriter out) {
+    private void print(String answer, PrintWriter out) {
         var explanation = Explanation.newBuilder();
         ManagementClient.read(answer, explanation);
-        new ExplanationText(explanation.build(), Instant.now()).print(out);
+        new ExplanationText(explanation.build(), Instant.now())
+                .withTypeSize(typeSize(explanation.getEntityType()))
+                .print(out);
+    }
+
+    /** The diagnosis must not depend on it: the store may be the problem, and a node of an earlier release has no such route. */
+    private String typeSize(String type) {
+        try {
+            return RetentionCommand.size(RetentionCommand.part(node, type, ""));
+        } catch (StartFailure unanswered) {
+            return "";
+        }
     }
 }

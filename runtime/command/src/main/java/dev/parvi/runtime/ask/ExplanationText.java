@@ -21,11 +21,17 @@ final class ExplanationText {
     private final Explanation known;
     private final Instant now;
     private final String name;
+    private String typeSize = "";
 
     ExplanationText(Explanation known, Instant now) {
         this.known = known;
         this.now = now;
         this.name = new EntityName(known.getEntityType(), known.getEntityId()).text();
+    }
+
+    ExplanationText withTypeSize(String size) {
+        typeSize = size;
+        return this;
     }
 
     void print(PrintWriter out) {
@@ -34,6 +40,8 @@ final class ExplanationText {
         row(out, "shard", shard());
         row(out, "coordinator", known.getCoordinator());
         row(out, "stored", stored());
+        if (!known.getStored().getRetention().isEmpty()) row(out, "retention", retention());
+        if (!typeSize.isEmpty()) row(out, "all of its type", typeSize);
         for (var pending : known.getPendingList())
             row(out, "consumer", pending.getConsumer() + " has not handled " + events(pending));
         for (var command : known.getScheduledList())
@@ -98,6 +106,18 @@ final class ExplanationText {
                         + TextFormats.age(stored.getSnapshotTime(), now) + " old, "
                         + TextFormats.count(stored.getSnapshotBytes()) + " bytes";
         return "revision " + TextFormats.count(stored.getRevision()) + "; " + snapshot;
+    }
+
+    private String retention() {
+        var stored = known.getStored();
+        var first = stored.getFirstRevision() == 0
+                ? ""
+                : "; the first stored event is " + TextFormats.count(stored.getFirstRevision()) + ", "
+                        + TextFormats.age(stored.getFirstTime(), now) + " old";
+        return stored.getRetention()
+                + first
+                + (stored.getExpired() ? "; it has expired" : "")
+                + (stored.getErasing() ? "; forgotten events wait for their removal" : "");
     }
 
     private void print(NodeView node, PrintWriter out) {

@@ -37,6 +37,7 @@ final class ManagementClient {
     private static final int OK = 200;
     /** Problem codes for mistakes of the user. All others are errors of the node. */
     private static final Set<String> USER_ERRORS = Set.of(
+            "unknown-copy",
             "invalid-entity",
             "unknown-entity-type",
             "unknown-consumer",

@@ -3,6 +3,7 @@ package dev.parvi.runtime.command;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
@@ -179,6 +180,8 @@ final class HistoryCommand implements Callable<Integer> {
     /** Returns the event as JSON if its entity type is known, otherwise its size. */
     private static MessageJson payload(EventRecord event, List<Entity<?, ?>> known) {
         if (CommandPipeline.isTombstone(event)) return new MessageJson("\"deleted\"", List.of());
+        if (OwnEvents.isOwn(event))
+            return new MessageJson(OwnEvents.isExpiry(event) ? "\"expired\"" : "\"checkpoint\"", List.of());
         return known.stream()
                 .map(entity -> StoredEvents.message(entity.type(), event))
                 .filter(Objects::nonNull)

@@ -5,6 +5,7 @@ import dev.parvi.runtime.ConfigLayers;
 import dev.parvi.runtime.ask.CheckCommand;
 import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ExplainCommand;
+import dev.parvi.runtime.ask.RetentionCommand;
 import dev.parvi.runtime.ask.TopCommand;
 import dev.parvi.runtime.config.Build;
 import dev.parvi.runtime.config.StartFailure;
@@ -46,6 +47,7 @@ import picocli.CommandLine.ParseResult;
             ExplainCommand.class,
             TopCommand.class,
             ConsumersCommand.class,
+            RetentionCommand.class,
             HistoryCommand.class,
             StoreCommand.class,
             InspectCommand.class,

@@ -62,6 +62,9 @@ final class RestoreCommand extends StoreTask {
             counts.put("deletedAgain", (long) deleted.size());
             progress.end();
             deleted.forEach(entity -> err().println("Deleted again: " + entity));
+            result.erased()
+                    .forEach(entity ->
+                            err().println("Has its erased data again; repeat the command that erases it: " + entity));
             err().flush();
             var again = deleted.isEmpty()
                     ? ""

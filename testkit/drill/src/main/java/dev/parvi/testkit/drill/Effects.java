@@ -59,6 +59,9 @@ final class Effects implements Checker {
     /** The key prefixes of commands that cannot be determined, because they recur, or depend on more than the replies of existing entities. */
     private final Set<String> unclear = new HashSet<>();
 
+    private final Set<String> seen = new HashSet<>();
+
+    /** Also the entities whose first events are removed. */
     private final Set<String> deleted = new HashSet<>();
     /** The deleted entities whose events a consumer has received. */
     private final Set<String> deletedSources = new HashSet<>();
@@ -110,7 +113,9 @@ final class Effects implements Checker {
     }
 
     private void add(String entity, long revision, EventRecord event) {
-        if (CommandPipeline.isTombstone(event)) deleted.add(entity);
+        var isFirst = seen.add(entity);
+        if (CommandPipeline.isTombstone(event) || event.getForgotten() > 0 || isFirst && event.hasCheckpoint())
+            deleted.add(entity);
         var key = event.getOutcome().getIdempotencyKey();
         if (!event.hasOutcome() || DrillClient.Key.isValid(key)) return;
         var stored = new Stored(entity, revision, event.getOutcome());

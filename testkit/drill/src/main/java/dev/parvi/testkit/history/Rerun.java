@@ -8,6 +8,7 @@ import dev.parvi.entity.CommandPipeline.Unreplayable;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.history.Judge.Requests;
@@ -74,7 +75,7 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
 
     @Override
     public void onEvent(long revision, EventRecord event) {
-        if (stuck != null && !CommandPipeline.isTombstone(event)) return;
+        if (stuck != null && !OwnEvents.needsNoPast(event)) return;
         try {
             replayed.replay(event, revision);
             stuck = null;
@@ -89,7 +90,7 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
             restored.restore(replayed.snapshot());
         }
         command.add(event);
-        if (event.hasOutcome() || CommandPipeline.isTombstone(event)) decide(revision);
+        if (event.hasOutcome() || OwnEvents.isOwn(event)) decide(revision);
     }
 
     @Override
@@ -152,7 +153,9 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
                 last.getTrace());
         var origin = outcome.hasOrigin() ? new Origin(outcome.getOrigin()) : Origin.UNKNOWN;
         decided.useGeneration(last.getGeneration());
-        return decided.decide(again.withOrigin(origin), Instant.ofEpochMilli(last.getTimeMillis()))
+        return decided.decide(
+                        again.withOrigin(origin).withKeyTime(Instant.ofEpochMilli(outcome.getKeyMillis())),
+                        Instant.ofEpochMilli(last.getTimeMillis()))
                 .fold(answer -> List.of(), Decision.Append::events);
     }
 }

@@ -1,6 +1,7 @@
 package dev.parvi.testkit.history;
 
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.EventRecord;
 import java.util.ArrayList;
@@ -17,8 +18,14 @@ import java.util.TreeMap;
  * @param tombstone the revision at which the entity was deleted, 0 if it was not. Earlier events may be missing
  * @param commands the commands that have an outcome, in the order of their revisions
  * @param damages a sentence for each record that is corrupt or missing without permission
+ * @param kept the first revision that must be stored: that of the tombstone, or of a checkpoint before which events may be removed
  */
-public record Stored(long head, long tombstone, List<Command> commands, List<String> damages) {
+public record Stored(long head, long tombstone, List<Command> commands, List<String> damages, long kept) {
+    /** Creates the commands of an entity without retention. */
+    public Stored(long head, long tombstone, List<Command> commands, List<String> damages) {
+        this(head, tombstone, commands, damages, tombstone);
+    }
+
     public Stored {
         commands = Collections.unmodifiableList(commands);
         damages = List.copyOf(damages);
@@ -27,7 +34,7 @@ public record Stored(long head, long tombstone, List<Command> commands, List<Str
     static Stored of(String entity, Journal journal) {
         var collector = new Collector(entity);
         var head = journal.read(entity, collector);
-        return new Stored(head, collector.tombstone, collector.commands, collector.damages());
+        return new Stored(head, collector.tombstone, collector.commands, collector.damages(), collector.kept);
     }
 
     /** Returns the command whose last event has this revision. */
@@ -37,9 +44,9 @@ public record Stored(long head, long tombstone, List<Command> commands, List<Str
         return index < 0 ? Optional.empty() : Optional.of(commands.get(index));
     }
 
-    /** Returns whether the revision lies before the tombstone. */
+    /** Returns whether the revision may have been removed. */
     public boolean mayBeMissing(long revision) {
-        return revision < tombstone;
+        return revision < kept;
     }
 
     /**
@@ -59,6 +66,8 @@ public record Stored(long head, long tombstone, List<Command> commands, List<Str
         private final List<Command> commands = new ArrayList<>();
         private final TreeMap<Long, String> damages = new TreeMap<>();
         private long tombstone;
+        private long kept;
+        private long last;
 
         Collector(String entity) {
             this.entity = entity;
@@ -67,6 +76,9 @@ public record Stored(long head, long tombstone, List<Command> commands, List<Str
         @Override
         public void onEvent(long revision, EventRecord event) {
             if (CommandPipeline.isTombstone(event)) tombstone = revision;
+            var followsGap = event.hasCheckpoint() && revision > last + 1;
+            if (tombstone == revision || followsGap || OwnEvents.forgets(event, revision)) kept = revision;
+            last = revision;
             if (!event.hasOutcome()) return;
             var outcome = event.getOutcome();
             commands.add(new Command(
@@ -83,7 +95,7 @@ public record Stored(long head, long tombstone, List<Command> commands, List<Str
         }
 
         List<String> damages() {
-            return List.copyOf(damages.tailMap(tombstone).values());
+            return List.copyOf(damages.tailMap(kept).values());
         }
     }
 }

@@ -24,7 +24,7 @@ final class StreamChecker implements Checker {
             var seen = revisions[index];
             if (seen > stored.head())
                 onViolation.accept(sightings + " showed revision " + seen + ", the journal ends at " + stored.head());
-            else if (seen != expected && !(seen == stored.tombstone() && seen > expected))
+            else if (seen != expected && !(seen == stored.kept() && seen > expected))
                 onViolation.accept(sightings + " showed revision " + seen + ", expected " + expected);
             checkKey(sightings, index, seen, stored, onViolation);
             expected = Math.max(expected, seen + 1);

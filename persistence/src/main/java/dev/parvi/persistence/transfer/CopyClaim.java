@@ -1,0 +1,41 @@
+package dev.parvi.persistence.transfer;
+
+import dev.parvi.entity.retention.Copies;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.delivery.StoreAdapter;
+import dev.parvi.protobuf.ExportCut;
+import dev.parvi.protobuf.schema.EventSchemas;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/** Reports to a store how far one of its {@link Copies} is. A store without types that have retention gets no write. Not thread-safe. */
+final class CopyClaim {
+    private static final Duration EVERY = Duration.ofSeconds(10);
+
+    private final EventStore source;
+    private final String name;
+    private final InstantSource clock;
+    private Instant reached;
+    private Instant reportedAt = Instant.EPOCH;
+
+    /** @param last the last cut of the copy; an empty one if it has none yet */
+    CopyClaim(EventStore source, String name, ExportCut last, InstantSource clock) {
+        this.source = source;
+        this.name = name;
+        this.clock = clock;
+        this.reached = last.getEarliestMillis() == 0 ? clock.instant() : Instant.ofEpochMilli(last.getEarliestMillis());
+    }
+
+    /** Takes the result of {@link ContinuousCopy#advance}, and returns it. */
+    Optional<Instant> onAdvanced(Optional<Instant> cut) {
+        reached = cut.orElse(reached);
+        var now = clock.instant();
+        if (Duration.between(reportedAt, now).abs().compareTo(EVERY) < 0) return cut;
+        reportedAt = now;
+        if (StoreRetries.catalog(source).getSchemas().getSchemasList().stream().anyMatch(EventSchemas::isOfState))
+            StoreRetries.get(() -> Copies.record(new StoreAdapter(source), name, reached));
+        return cut;
+    }
+}

@@ -1,0 +1,93 @@
+package dev.parvi.runtime;
+
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.retention.RetentionPass;
+import dev.parvi.metrics.RetentionMetrics;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.delivery.StoreAdapter;
+import dev.parvi.tasks.PeriodicTask;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.pekko.cluster.Cluster;
+
+/**
+ * Runs the passes that remove old data on one node. During a rolling update that changes the retention of a type, it waits: the previous release may
+ * not be able to read what is left, or may still want to keep it.
+ */
+final class RetentionTask implements AutoCloseable {
+    private static final String ROLE = "retention-";
+    private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final Duration DELAY_EVERY = Duration.ofSeconds(10);
+    private static final Duration PROGRESS_EVERY = Duration.ofSeconds(10);
+
+    private final EqualReleases releases;
+    private final DeliveryStore store;
+    private final Map<String, RetentionPass> passes = new TreeMap<>();
+    private final RetentionMetrics metrics = new RetentionMetrics();
+    private final PeriodicTask removing;
+    private final PeriodicTask measuring;
+
+    RetentionTask(Cluster cluster, EventStore events, EntityClient client, List<EntityType<?, ?>> types) {
+        this.releases = new EqualReleases(cluster, ROLE);
+        this.store = new StoreAdapter(events);
+        for (var type : types)
+            if (type.retention().window() != null)
+                passes.put(
+                        type.name(),
+                        new RetentionPass(new RetentionPass.Setting(store, client, type, InstantSource.system())));
+        this.removing = PeriodicTask.every(PAUSE, "retention", this::remove);
+        this.measuring = PeriodicTask.every(DELAY_EVERY, "retention-metrics", this::measure);
+    }
+
+    static boolean isNeededFor(List<EntityType<?, ?>> types) {
+        return types.stream().anyMatch(type -> type.retention().window() != null);
+    }
+
+    /** Returns the role of nodes with the same retention; empty without any. */
+    static List<String> roles(List<EntityType<?, ?>> types) {
+        return EqualReleases.roles(
+                ROLE,
+                types.stream()
+                        .filter(type -> type.retention().isDeclared())
+                        .map(type -> type + " " + type.retention())
+                        .collect(Collectors.toSet()));
+    }
+
+    /** Each type gets one page, so that a large one does not delay the others. A page with a long history may take minutes. */
+    private void remove(Runnable onProgress) throws InterruptedException, ExecutionException {
+        for (var pass : passes.values()) {
+            if (!releases.isChosen()) return;
+            var step = pass.step();
+            while (step.copy()
+                            .completeOnTimeout(null, PROGRESS_EVERY.toSeconds(), TimeUnit.SECONDS)
+                            .get()
+                    == null) onProgress.run();
+        }
+    }
+
+    private void measure() throws InterruptedException, ExecutionException {
+        for (var type : passes.keySet()) {
+            var since = releases.isLeader()
+                    ? RetentionPass.statusOf(store, type).get().getCompleteMillis()
+                    : 0;
+            metrics.showDelay(
+                    type, since == 0 ? Duration.ZERO : Duration.between(Instant.ofEpochMilli(since), Instant.now()));
+        }
+    }
+
+    @Override
+    public void close() {
+        removing.close();
+        measuring.close();
+        passes.keySet().forEach(type -> metrics.showDelay(type, Duration.ZERO));
+    }
+}

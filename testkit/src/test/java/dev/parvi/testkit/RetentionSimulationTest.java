@@ -1,0 +1,111 @@
+package dev.parvi.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.entity.delivery.HandledMarks;
+import dev.parvi.entity.outcomes.RemovalLog;
+import dev.parvi.protobuf.EventRecord;
+import dev.parvi.testkit.purses.Purses;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Runs entities that remove their events within seconds, and shows that the simulation finds a removal that is too early. */
+final class RetentionSimulationTest {
+    private static final int SEEDS = 600;
+
+    @Test
+    void the_guarantees_hold_while_events_and_outcomes_are_removed() {
+        Purses.simulation().run(SEEDS);
+    }
+
+    @Test
+    void the_guarantees_hold_without_a_roster() {
+        Purses.simulation().withoutRoster().run(SEEDS / 2);
+    }
+
+    @Test
+    void the_seeds_remove_erase_and_expire_and_meet_expired_keys() {
+        var lines = LongStream.rangeClosed(1, 40)
+                .boxed()
+                .flatMap(seed -> Purses.simulation().repeat(seed).stream())
+                .toList();
+
+        for (var part : List.of(
+                "erases purse/",
+                "erases .outcomes/purse/",
+                "erases .removed/purse/",
+                "erases .steps/fees/",
+                "IdleEntity",
+                "Expiry",
+                "KEY_EXPIRED",
+                "starts from the state"))
+            assertThat(lines.stream().anyMatch(line -> line.contains(part)))
+                    .as(part)
+                    .isTrue();
+    }
+
+    @Test
+    void a_removal_of_the_checkpoint_itself_is_found() {
+        assertFound("the next event does not contain its state", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<Void> erase(String log, long revision) {
+                return super.erase(log, log.startsWith("purse/") ? revision + 1 : revision);
+            }
+        });
+    }
+
+    @Test
+    void a_removal_that_does_not_wait_for_consumers_is_found() {
+        assertFound("was purged before it was handled", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<List<String>> consumersOf(String type) {
+                return type.equals("purse") ? CompletableFuture.completedFuture(List.of()) : super.consumersOf(type);
+            }
+        });
+    }
+
+    @Test
+    void a_removal_that_does_not_wait_for_senders_is_found() {
+        assertFound("(has not ended|never got an outcome|is not handled)", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<List<String>> consumersOf(String type) {
+                return type.equals("remittance")
+                        ? CompletableFuture.completedFuture(List.of())
+                        : super.consumersOf(type);
+            }
+        });
+    }
+
+    @Test
+    void a_removal_that_leaves_no_time_of_keys_is_found() {
+        assertFoundWithout(RemovalLog.PREFIX);
+    }
+
+    @Test
+    void a_removal_that_marks_no_senders_is_found() {
+        assertFoundWithout(HandledMarks.PREFIX);
+    }
+
+    private static void assertFoundWithout(String prefix) {
+        assertFound("(twice|two outcomes|another outcome)", store -> new ForwardingStore(store) {
+            @Override
+            public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
+                return log.startsWith(prefix)
+                        ? CompletableFuture.completedFuture(true)
+                        : super.append(log, expectedHead, events);
+            }
+        });
+    }
+
+    private static void assertFound(String violation, UnaryOperator<DeliveryStore> broken) {
+        assertThatThrownBy(() -> Purses.simulation().stores(broken, broken).run(SEEDS))
+                .isInstanceOf(AssertionError.class)
+                .message()
+                .matches("(?s)seed \\d+: [^\n]*" + violation + ".*");
+    }
+}
