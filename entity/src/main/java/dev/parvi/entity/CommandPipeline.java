@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * as {@link Rejection.Code#DELETED}. Events before a tombstone may be missing.
  *
  * <p>In a type with retention, some events contain the state after them, as a <i>checkpoint</i>. Replay always takes the state from there, so
- * it does not matter whether the events before one are still stored.
+ * the state does not depend on whether the events before one are still stored.
  *
  * <p>Commands, outcomes and the entity's code have {@linkplain Generations shown} revisions. All others here are places in the store.
  */

@@ -180,6 +180,16 @@ public abstract class EventStoreConformance extends FeedConformance {
     }
 
     @Test
+    void the_last_event_is_deleted_also_if_a_transaction_ends_just_before_it() {
+        client.appendKeyed(
+                "a", 0, IntStream.rangeClosed(1, 2_002).mapToObj(n -> "k" + n).toArray(String[]::new));
+
+        get(store.deleteTo("a", 2_002));
+
+        assertThat(client.find("a", "k2002")).isEmpty();
+    }
+
+    @Test
     void a_copy_skips_a_billion_revisions_at_once() {
         client.appendKeyed("begun", 0, "k1", "k2");
         for (var entity : List.of("new", "begun")) {

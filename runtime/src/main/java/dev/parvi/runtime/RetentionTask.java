@@ -9,7 +9,6 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +31,8 @@ final class RetentionTask implements AutoCloseable {
     private final EqualReleases releases;
     private final DeliveryStore store;
     private final Map<String, RetentionPass> passes = new TreeMap<>();
+    private final List<String> aging;
+    private final long startedMillis = System.currentTimeMillis();
     private final RetentionMetrics metrics = new RetentionMetrics();
     private final PeriodicTask removing;
     private final PeriodicTask measuring;
@@ -40,16 +41,20 @@ final class RetentionTask implements AutoCloseable {
         this.releases = new EqualReleases(cluster, ROLE);
         this.store = new StoreAdapter(events);
         for (var type : types)
-            if (type.retention().window() != null)
+            if (type.retention().isDeclared())
                 passes.put(
                         type.name(),
                         new RetentionPass(new RetentionPass.Setting(store, client, type, InstantSource.system())));
+        this.aging = types.stream()
+                .filter(type -> type.retention().window() != null)
+                .map(EntityType::name)
+                .toList();
         this.removing = PeriodicTask.every(PAUSE, "retention", this::remove);
         this.measuring = PeriodicTask.every(DELAY_EVERY, "retention-metrics", this::measure);
     }
 
     static boolean isNeededFor(List<EntityType<?, ?>> types) {
-        return types.stream().anyMatch(type -> type.retention().window() != null);
+        return types.stream().anyMatch(type -> type.retention().isDeclared());
     }
 
     /** Returns the role of nodes with the same retention; empty without any. */
@@ -75,12 +80,12 @@ final class RetentionTask implements AutoCloseable {
     }
 
     private void measure() throws InterruptedException, ExecutionException {
-        for (var type : passes.keySet()) {
-            var since = releases.isLeader()
+        for (var type : aging) {
+            var complete = releases.isLeader()
                     ? RetentionPass.statusOf(store, type).get().getCompleteMillis()
-                    : 0;
+                    : System.currentTimeMillis();
             metrics.showDelay(
-                    type, since == 0 ? Duration.ZERO : Duration.between(Instant.ofEpochMilli(since), Instant.now()));
+                    type, Duration.ofMillis(System.currentTimeMillis() - (complete == 0 ? startedMillis : complete)));
         }
     }
 
@@ -88,6 +93,6 @@ final class RetentionTask implements AutoCloseable {
     public void close() {
         removing.close();
         measuring.close();
-        passes.keySet().forEach(type -> metrics.showDelay(type, Duration.ZERO));
+        aging.forEach(type -> metrics.showDelay(type, Duration.ZERO));
     }
 }

@@ -36,6 +36,10 @@ public final class ConsumerProgress {
         this.awaitFeed = awaitFeed;
     }
 
+    public synchronized void forgetPositions() {
+        backlogs.clear();
+    }
+
     public synchronized CompletableFuture<List<String>> consumersOf(String type) {
         return consumers.computeIfAbsent(type, store::consumersOf);
     }

@@ -10,6 +10,7 @@ import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.Rejection;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -46,8 +47,10 @@ final class FinalOutcomes<P> {
     /** Null until it is needed, and after a failed read. */
     private @Nullable OutcomeLog log;
 
-    /** The log is read again after each erasure or expiry, whose purge appends to it. */
+    /** The last erasure or expiry when the log was read. */
     private long forgotten;
+
+    private Instant writtenAt = Instant.EPOCH;
 
     private boolean isBusy;
 
@@ -82,16 +85,24 @@ final class FinalOutcomes<P> {
     private void nextRound() {
         isBusy = !waiting.isEmpty();
         if (!isBusy) return;
-        if (forgotten != pipeline.forgotten()) log = null;
+        if (mayHaveChanged()) log = null;
         forgotten = pipeline.forgotten();
         if (log == null) owner.when(OutcomeLog.read(owner.logs(), owner.entity()), (read, failure) -> onRead(read));
         else sequencer.whenStored(this::lookUp);
     }
 
+    /** A removal replaces the last entry of the log after an erasure or expiry, and when it is old. */
+    private boolean mayHaveChanged() {
+        var window = pipeline.version().entity().type().retention().window();
+        return forgotten != pipeline.forgotten()
+                || window != null && writtenAt.plus(window.dividedBy(2)).isBefore(owner.now());
+    }
+
     private void onRead(@Nullable OutcomeLog read) {
         if (read == null) refuseAll();
         else if (!waiting.isEmpty() && !settle(read)) return;
-        nextRound();
+        if (waiting.isEmpty()) isBusy = false;
+        else sequencer.whenStored(this::lookUp);
     }
 
     /** Appends the events of an open intent. Returns false if this release cannot apply them. */
@@ -182,6 +193,7 @@ final class FinalOutcomes<P> {
             return;
         }
         log = after.get();
+        writtenAt = owner.now();
         var answers = List.copyOf(unstored);
         unstored.clear();
         answers.forEach(answer -> owner.answer(answer.pending, answer.outcome, 0));

@@ -21,6 +21,7 @@ import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.OutcomeEntry;
+import dev.parvi.protobuf.RemovalEntry;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -52,8 +53,12 @@ final class LogUpkeep {
     /** Fails with {@link Withheld} if old data is still needed. */
     CompletableFuture<Void> run() {
         var name = log.log();
-        if (log.removed() == log.head()) return Futures.done();
         if (name.equals(entity)) return withLast(this::events);
+        return removal.complete(log).thenCompose(done -> ownLog(name));
+    }
+
+    private CompletableFuture<Void> ownLog(String name) {
+        if (log.removed() == log.head()) return Futures.done();
         if (name.startsWith(OutcomeLog.PREFIX)) return outcomes();
         if (name.startsWith(RemovalLog.PREFIX)) return copies();
         return name.startsWith(StepLog.PREFIX) ? steps() : Futures.done();
@@ -77,7 +82,11 @@ final class LogUpkeep {
                         entry -> entry.event().hasCheckpoint() ? entry.revision() - 1 : 0,
                         LogUpkeep::activeAt,
                         place -> requireHandled(place + 1));
-        return removed.thenCompose(done -> ifIdle(last));
+        // Other entities complete it with their next removal.
+        var completed = last.event().hasCheckpoint() && log.removed() + 1 == log.head()
+                ? removal.complete(log)
+                : Futures.done();
+        return CompletableFuture.allOf(removed, completed).thenCompose(done -> ifIdle(last));
     }
 
     /** The consumers are read each time, because a release may just have added one. */
@@ -97,7 +106,7 @@ final class LogUpkeep {
         var keep = type.retention().keep();
         var since = activeAt(last);
         var expires = expireAfter != null && removal.isOlder(since, expireAfter)
-                ? mayExpire()
+                ? mayExpire(since)
                 : CompletableFuture.completedFuture(false);
         return expires.thenCompose(isExpiring -> {
             if (isExpiring) return send(Expiry.getDefaultInstance(), last);
@@ -109,7 +118,11 @@ final class LogUpkeep {
     }
 
     /** An entity is not idle while a process may still continue with it. Timers are stored before their events count as handled. */
-    private CompletableFuture<Boolean> mayExpire() {
+    private CompletableFuture<Boolean> mayExpire(long since) {
+        if (!removal.isCopied(since)) {
+            removal.reportCopies();
+            return CompletableFuture.completedFuture(false);
+        }
         var hasTimers = new AtomicBoolean();
         return requireHandled(log.head())
                 .thenCompose(handled -> removal.progress().consumersOf(type.name()))
@@ -167,15 +180,21 @@ final class LogUpkeep {
                                 .thenAccept(after -> {}));
     }
 
-    /** The last entry must remain. */
+    /** The last entry must remain, so an old copy gets a successor. */
     private CompletableFuture<Void> copies() {
         return removal.removeOld(
-                log,
-                entity,
-                window(),
-                entry -> Math.min(entry.revision(), log.head() - 1),
-                entry -> Removal.ageFrom(entry.event()),
-                last -> Futures.done());
+                        log,
+                        entity,
+                        window(),
+                        entry -> Math.min(entry.revision(), log.head() - 1),
+                        entry -> Removal.ageFrom(entry.event()),
+                        last -> Futures.done())
+                .thenCompose(done -> withLast(
+                        last -> last.event().hasOutcome() && removal.isOlder(Removal.ageFrom(last.event()), window())
+                                ? RemovalLog.read(store, entity)
+                                        .thenCompose(read -> read.advance(RemovalEntry.getDefaultInstance()))
+                                        .thenAccept(isStored -> {})
+                                : Futures.done()));
     }
 
     private CompletableFuture<Void> steps() {

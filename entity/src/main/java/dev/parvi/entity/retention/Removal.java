@@ -13,6 +13,7 @@ import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.RemovalEntry;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -29,20 +30,49 @@ final class Removal {
     /** A copy that is less behind delays removals without being reported. */
     private static final Duration COPY_LAG_USUAL = Duration.ofMinutes(2);
 
+    private static final Duration POSITION_AGE_MAX = Duration.ofSeconds(1);
+
+    /** A key that delays a removal by more than this is reported. */
+    private static final Duration KEY_AHEAD_USUAL = Duration.ofMinutes(15);
+
     private final DeliveryStore store;
     private final ConsumerProgress progress;
-    private final Map<String, Long> copies;
+    private final InstantSource clock;
     private final Instant now;
+    private final boolean mayBeInterrupted;
+    private volatile Map<String, Long> copies = Map.of();
+    private volatile Instant positionsAt;
 
-    Removal(DeliveryStore store, Map<String, Long> copies, Instant now) {
+    /** @param mayBeInterrupted whether a removal from these logs may have ended after the store had begun it */
+    Removal(DeliveryStore store, InstantSource clock, boolean mayBeInterrupted) {
         this.store = store;
         this.progress = new ConsumerProgress(store, "the removal", store::awaitFeed);
-        this.copies = new TreeMap<>(copies);
-        this.now = now;
+        this.clock = clock;
+        this.now = clock.instant();
+        this.positionsAt = now;
+        this.mayBeInterrupted = mayBeInterrupted;
     }
 
+    /** Must precede the other methods. */
+    CompletableFuture<Void> readCopies() {
+        return Copies.read(store).thenAccept(read -> copies = new TreeMap<>(read));
+    }
+
+    /** An operator may reset a consumer at any time, so positions are not used for long. */
     ConsumerProgress progress() {
+        var time = clock.instant();
+        if (Duration.between(positionsAt, time).abs().compareTo(POSITION_AGE_MAX) > 0) {
+            positionsAt = time;
+            progress.forgetPositions();
+        }
         return progress;
+    }
+
+    /** Stores mark events as removed, and then delete them in several steps. */
+    CompletableFuture<Void> complete(DeliveryStore.Extent log) {
+        return mayBeInterrupted && log.removed() > 0 && log.removed() < log.head()
+                ? store.erase(log.log(), log.removed())
+                : Futures.done();
     }
 
     boolean isOlder(long millis, Duration age) {
@@ -84,10 +114,16 @@ final class Removal {
             LongFunction<CompletableFuture<Void>> isUnused) {
         var last = new AtomicLong();
         var lacksCopy = new AtomicBoolean();
+        var isKeyAhead = new AtomicBoolean();
         return LogPages.scan(store, log.log(), log.removed() + 1, log.head(), entry -> {
                     var millis = ageFrom.applyAsLong(entry);
                     var removable = lastOf.applyAsLong(entry);
-                    if (removable < 0 || !isOlder(millis, keep)) return false;
+                    if (removable < 0) return false;
+                    if (!isOlder(millis, keep)) {
+                        isKeyAhead.set(entry.event().hasOutcome()
+                                && isOlder(entry.event().getTimeMillis(), keep.plus(KEY_AHEAD_USUAL)));
+                        return false;
+                    }
                     lacksCopy.set(!isCopied(millis));
                     if (!lacksCopy.get()) last.set(Math.max(last.get(), removable));
                     return !lacksCopy.get();
@@ -100,6 +136,9 @@ final class Removal {
                                 .thenCompose(unused -> store.erase(log.log(), last.get())))
                 .thenRun(() -> {
                     if (lacksCopy.get()) reportCopies();
+                    if (isKeyAhead.get())
+                        throw new Withheld(
+                                "the removal waits for a key whose time was in the future; correct the clock of its sender");
                 });
     }
 
@@ -109,7 +148,7 @@ final class Removal {
         return LogPages.all(store, log.log(), log.removed() + 1, last, page -> {
                     var outcomes = Logs.outcomesOf(page);
                     outcomes.forEach(outcome -> RemovalLog.include(outcome, times));
-                    return HandledMarks.mark(store, progress, outcomes);
+                    return HandledMarks.mark(store, progress(), outcomes);
                 })
                 .thenCompose(marked -> times.build().equals(RemovalEntry.getDefaultInstance())
                         ? Futures.done()

@@ -43,7 +43,10 @@ public final class RetentionPass {
     private final String type;
     private volatile long nextMillis;
 
-    /** @param type must have a {@link Retention#window} */
+    /** The revision of the status that this instance has stored last. With any other, the work on the next page may have been interrupted. */
+    private volatile long written = -1;
+
+    /** @param type must have retention */
     public record Setting(DeliveryStore store, EntityClient client, EntityType<?, ?> type, InstantSource clock) {}
 
     public RetentionPass(Setting setting) {
@@ -52,13 +55,18 @@ public final class RetentionPass {
         this.type = setting.type().name();
     }
 
+    /** Returns the log with the status. It has an entry as soon as all nodes have run with retention for the type. */
+    public static String logOf(String type) {
+        return LOG + type;
+    }
+
     /** Returns the stored status of the passes over a type. */
     public static CompletableFuture<RetentionStatus> statusOf(Logs logs, String type) {
         return read(logs, type).thenApply(LastEntry::message);
     }
 
     private static CompletableFuture<LastEntry<RetentionStatus>> read(Logs logs, String type) {
-        return LastEntry.read(logs, LOG + type, RetentionStatus.getDefaultInstance());
+        return LastEntry.read(logs, logOf(type), RetentionStatus.getDefaultInstance());
     }
 
     /** Works on the next page, if a pass runs or is due. Returns whether the pass has further pages. */
@@ -72,17 +80,29 @@ public final class RetentionPass {
                 nextMillis = status.getBegunMillis() + period();
                 return CompletableFuture.completedFuture(false);
             }
-            if (stored.head() == 0) status.setCompleteMillis(now.toEpochMilli());
+            if (setting.type().retention().window() == null) return onlyBegin(stored, now);
+            if (status.getCompleteMillis() == 0) status.setCompleteMillis(now.toEpochMilli());
             if (!isRunning)
                 status.setBegunMillis(now.toEpochMilli())
                         .clearEndedMillis()
                         .clearPrefix()
                         .clearCursor();
             return EntityLogs.prefixesOf(store, type)
-                    .thenCompose(prefixes -> page(prefixes, status, now))
+                    .thenCompose(prefixes ->
+                            page(prefixes, status, new Removal(store, setting.clock(), stored.head() != written)))
                     .thenCompose(done -> stored.replace(status.build(), STATUSES_MAX))
-                    .thenApply(isStored -> isStored && status.getEndedMillis() == 0);
+                    .thenApply(isStored -> {
+                        if (isStored) written = stored.head() + 1;
+                        return isStored && status.getEndedMillis() == 0;
+                    });
         });
+    }
+
+    /** Nothing is removed by age. The status only says that the type has retention. */
+    private CompletableFuture<Boolean> onlyBegin(LastEntry<RetentionStatus> stored, Instant now) {
+        var begun =
+                RetentionStatus.newBuilder().setBegunMillis(now.toEpochMilli()).setEndedMillis(now.toEpochMilli());
+        return stored.replace(begun.build(), STATUSES_MAX).thenApply(isStored -> false);
     }
 
     /** The pass may have begun on a clock that was far ahead. */
@@ -96,18 +116,18 @@ public final class RetentionPass {
                 .filter(Objects::nonNull)
                 .mapToLong(Duration::toMillis)
                 .min()
-                .orElseThrow();
+                .orElse(Long.MAX_VALUE);
         return Math.max(PERIOD_MIN.toMillis(), Math.min(shortest / PASSES_PER_WINDOW, PERIOD_MAX.toMillis()));
     }
 
     /** The consumers, and so the prefixes, may have changed since the last page. */
-    private CompletableFuture<Void> page(List<String> prefixes, RetentionStatus.Builder status, Instant now) {
+    private CompletableFuture<Void> page(List<String> prefixes, RetentionStatus.Builder status, Removal removal) {
         var left = prefixes.stream()
                 .filter(prefix -> prefix.compareTo(status.getPrefix()) >= 0)
                 .toList();
         var cursor = left.get(0).equals(status.getPrefix()) ? status.getCursor() : "";
         return store.list(left.get(0), cursor, PAGE)
-                .thenCompose(page -> keepUp(page.logs(), status, now).thenRun(() -> {
+                .thenCompose(page -> keepUp(page.logs(), status, removal).thenRun(() -> {
                     var isLast = page.next().isEmpty();
                     if (isLast && left.size() == 1) end(status);
                     else status.setPrefix(left.get(isLast ? 1 : 0)).setCursor(page.next());
@@ -125,17 +145,15 @@ public final class RetentionPass {
     }
 
     private CompletableFuture<Void> keepUp(
-            List<DeliveryStore.Extent> listed, RetentionStatus.Builder status, Instant now) {
+            List<DeliveryStore.Extent> listed, RetentionStatus.Builder status, Removal removal) {
         var own = new ConcurrentLinkedQueue<>(listed);
         own.removeIf(log -> !EntityLogs.entityOf(log.log()).startsWith(EntityName.prefixOf(type)));
         if (own.isEmpty()) return Futures.done();
-        return Copies.read(store).thenCompose(copies -> {
-            var removal = new Removal(store, copies, now);
-            return CompletableFuture.allOf(Stream.generate(
-                            () -> Futures.repeat(() -> next(own.poll(), removal, status)))
-                    .limit(PARALLEL)
-                    .toArray(CompletableFuture<?>[]::new));
-        });
+        return removal.readCopies()
+                .thenCompose(read -> CompletableFuture.allOf(Stream.generate(
+                                () -> Futures.repeat(() -> next(own.poll(), removal, status)))
+                        .limit(PARALLEL)
+                        .toArray(CompletableFuture<?>[]::new)));
     }
 
     /** Returns false if no log is left. A failure concerns only its log, which the next pass tries again. */

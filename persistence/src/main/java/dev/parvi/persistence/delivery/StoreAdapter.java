@@ -5,6 +5,7 @@ import dev.parvi.entity.delivery.DeliveryStore;
 import dev.parvi.entity.delivery.Schedule;
 import dev.parvi.entity.delivery.Workers;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventLog;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
@@ -93,10 +94,9 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
 
     @Override
     public CompletableFuture<Void> erase(String log, long revision) {
-        return store.deleteTo(log, revision)
-                .thenCompose(done -> log.startsWith(".")
-                        ? CompletableFuture.completedFuture(null)
-                        : store.deleteSnapshots(log, SnapshotRange.upTo(revision)));
+        // A listing shows the removal as soon as it has begun, so the snapshots go first.
+        var snapshots = log.startsWith(".") ? Futures.done() : store.deleteSnapshots(log, SnapshotRange.upTo(revision));
+        return snapshots.thenCompose(done -> store.deleteTo(log, revision));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.parvi.persistence.schema;
 
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.retention.RetentionPass;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.protobuf.EventSchema;
@@ -99,7 +100,22 @@ public final class SchemaCheck {
         for (var change :
                 compareState(type).map(SchemaComparison::changesAtStart).orElse(List.of()))
             problems.add(new Problem("Stored states", type.name(), change.toString(), ""));
+        if (hasLostRetention(type))
+            problems.add(new Problem(
+                    "Stored states",
+                    type.name(),
+                    type.service().getFile().getName() + ": the service "
+                            + type.service().getFullName()
+                            + " has had retention, and its entities may lack events; to stop the removal, write keep: \"forever\" in its option (parvi.v1.entity)",
+                    ""));
         return problems;
+    }
+
+    /** Until all nodes have had the options, a node of the previous release may start again. */
+    private boolean hasLostRetention(EntityType<?, ?> type) {
+        return !type.retention().isDeclared()
+                && stored.containsKey(EventSchemas.nameOfState(type.name()))
+                && StoreReads.get(store.head(RetentionPass.logOf(type.name()))) > 0;
     }
 
     /** Checkpoints remain if a type loses its retention. */

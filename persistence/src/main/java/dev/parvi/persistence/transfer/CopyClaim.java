@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** Reports to a store how far one of its {@link Copies} is. A store without types that have retention gets no write. Not thread-safe. */
+/** Reports to a store how far one of its {@link Copies} is. A store without types that have retention gets only the first report. Not thread-safe. */
 final class CopyClaim {
     private static final Duration EVERY = Duration.ofSeconds(10);
 
@@ -33,8 +33,11 @@ final class CopyClaim {
         reached = cut.orElse(reached);
         var now = clock.instant();
         if (Duration.between(reportedAt, now).abs().compareTo(EVERY) < 0) return cut;
+        var isFirst = reportedAt.equals(Instant.EPOCH);
         reportedAt = now;
-        if (StoreRetries.catalog(source).getSchemas().getSchemasList().stream().anyMatch(EventSchemas::isOfState))
+        if (isFirst
+                || StoreRetries.catalog(source).getSchemas().getSchemasList().stream()
+                        .anyMatch(EventSchemas::isOfState))
             StoreRetries.get(() -> Copies.record(new StoreAdapter(source), name, reached));
         return cut;
     }

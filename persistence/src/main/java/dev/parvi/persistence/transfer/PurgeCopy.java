@@ -19,6 +19,7 @@ final class PurgeCopy {
     private final EventStore source;
     private final EventStore target;
     private String cursor = "";
+    private long passes;
     private long nextPassNanos = System.nanoTime();
 
     PurgeCopy(EventStore source, EventStore target) {
@@ -31,6 +32,7 @@ final class PurgeCopy {
         if (cursor.isEmpty()) {
             if (System.nanoTime() - nextPassNanos < 0) return List.of();
             nextPassNanos = System.nanoTime() + PASS_NANOS_MIN;
+            passes++;
         }
         var page = StoreRetries.get(() -> source.entities("", cursor, PAGE));
         cursor = page.next();
@@ -43,7 +45,8 @@ final class PurgeCopy {
     void repeat(List<EntityExtent> purged) {
         for (var extent : purged) {
             var id = extent.entity();
-            if (StoreRetries.event(target, id, extent.deleted()).isEmpty()) continue;
+            // An earlier process may have ended within a removal, which the target already shows.
+            if (passes > 1 && StoreRetries.event(target, id, extent.deleted()).isEmpty()) continue;
             var isPurged = id.startsWith(CopiedLogs.OWN)
                     || StoreRetries.event(target, id, extent.deleted() + 1)
                             .filter(last -> OwnEvents.needsNoPast(StoredEvents.record(last)))

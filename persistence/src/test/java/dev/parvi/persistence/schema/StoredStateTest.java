@@ -17,8 +17,10 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.KeyTimes;
+import dev.parvi.entity.retention.RetentionPass;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreSettings;
+import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.EntityOptions;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OptionsProto;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +52,22 @@ final class StoredStateTest {
         assertThat(start(type("", 3))).as("after the option is removed").hasSize(1);
         assertThat(start(type("", 2))).isEmpty();
         assertThat(new SchemaCheck(store, List.of(type("", 2))).unserved()).isEmpty();
+    }
+
+    @Test
+    void a_type_cannot_lose_its_retention_once_all_nodes_have_had_it() {
+        var forever = type("forever", 1);
+        start(forever);
+        assertThat(start(type("", 1))).isEmpty();
+
+        new RetentionPass(new RetentionPass.Setting(
+                        new StoreAdapter(store), command -> new CompletableFuture<>(), forever, () -> START))
+                .step()
+                .join();
+
+        assertThat(start(type("", 1)))
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.what()).contains("write keep: \"forever\""));
     }
 
     @Test

@@ -404,7 +404,7 @@ final class BackupTest {
         var logs = new StoreAdapter(source);
         Standby.begin(source, target, "memory:", "");
         follow();
-        assertThat(Copies.read(logs).join()).isEmpty();
+        assertThat(Copies.read(logs).join()).as("before a type has retention").hasSize(1);
         var state = EventSchemas.ofState("a", Empty.getDescriptor());
         StoredCatalog.add(
                 source,

@@ -52,20 +52,22 @@ final class Histories {
             var first = Math.max(from, tail.deleted() + 1);
             var last = Math.min(to, tail.head());
             if (max <= 0 || first > last) return CompletableFuture.completedFuture(null);
-            return read(entity, first, Math.min(last, first - 1 + Math.min(max, last)), tail, onEvent);
+            return read(new Reading(entity, first, last, max, onEvent), first, tail);
         });
     }
 
     /** Reads the events of this range, all of which must exist. */
     CompletableFuture<Void> read(
             String entity, long from, long to, PartitionState tail, Consumer<StoredEvent> onEvent) {
-        return partitions
-                .holding(entity, from, tail)
-                .thenCompose(partition -> read(new Reading(entity, from, to, onEvent), partition));
+        return read(new Reading(entity, from, to, Long.MAX_VALUE, onEvent), from, tail);
+    }
+
+    private CompletableFuture<Void> read(Reading reading, long from, PartitionState tail) {
+        return partitions.holding(reading.entity, from, tail).thenCompose(partition -> read(reading, partition));
     }
 
     private CompletableFuture<Void> read(Reading reading, PartitionState partition) {
-        var to = Math.min(reading.to, partition.head());
+        var to = Math.min(reading.to(), partition.head());
         var page = pageSize(partition);
         var statement = reading.readsSerially
                 ? cql.findCommittedEvents(reading.entity, partition.bucket(), reading.next, to, page)
@@ -74,7 +76,7 @@ final class Histories {
                 .thenComposeAsync(rows -> drain(rows, reading::accept), readers)
                 .thenCompose(drained -> {
                     if (reading.next <= to) return missing(reading);
-                    if (reading.next > reading.to) return CompletableFuture.completedFuture(null);
+                    if (reading.next > reading.to()) return CompletableFuture.completedFuture(null);
                     return partitions
                             .at(reading.entity, partition.bucket() + 1)
                             .thenCompose(next -> next.exists() ? read(reading, next) : missing(reading));
@@ -83,15 +85,13 @@ final class Histories {
 
     /** Handles a missing event. It may have been deleted during the read, or be committed but not yet written at a quorum. */
     private CompletableFuture<Void> missing(Reading reading) {
-        return partitions.last(reading.entity).thenCompose(tail -> {
+        return partitions.fresh(reading.entity).thenCompose(tail -> {
             if (tail.deleted() < reading.next && reading.readsSerially)
                 throw new DamagedRecord(store, reading.entity, reading.next, "is missing");
             reading.readsSerially = true;
             reading.next = Math.max(reading.next, tail.deleted() + 1);
-            if (reading.next > reading.to) return CompletableFuture.completedFuture(null);
-            return partitions
-                    .holding(reading.entity, reading.next, tail)
-                    .thenCompose(partition -> read(reading, partition));
+            if (reading.next > reading.to()) return CompletableFuture.completedFuture(null);
+            return read(reading, reading.next, tail);
         });
     }
 
@@ -182,22 +182,30 @@ final class Histories {
     /** The progress of a read. */
     private final class Reading {
         private final String entity;
-        private final long to;
+        private final long end;
         private final Consumer<StoredEvent> onEvent;
         private long next;
+        private long left;
         private boolean readsSerially;
 
-        Reading(String entity, long from, long to, Consumer<StoredEvent> onEvent) {
+        Reading(String entity, long from, long end, long max, Consumer<StoredEvent> onEvent) {
             this.entity = entity;
             this.next = from;
-            this.to = to;
+            this.end = end;
+            this.left = max;
             this.onEvent = onEvent;
+        }
+
+        /** Returns the last revision to read. Events that turn out to be deleted do not count against the maximum. */
+        long to() {
+            return next - 1 + Math.min(left, end - next + 1);
         }
 
         void accept(Row row) {
             if (row.getLong("number") != next) return;
             onEvent.accept(event(entity, row));
             next++;
+            left--;
         }
     }
 }

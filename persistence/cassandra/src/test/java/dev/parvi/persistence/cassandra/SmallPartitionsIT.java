@@ -3,11 +3,16 @@ package dev.parvi.persistence.cassandra;
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventLog.Fenced;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreClient;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -42,16 +47,44 @@ final class SmallPartitionsIT {
     }
 
     @Test
+    void a_reader_with_an_outdated_tail_gets_the_first_events_that_another_node_has_left() {
+        for (var head = 0; head < 20; head++) client.append("a", head, "w", "e" + head);
+        try (var remover = OneNode.open(url, SMALL)) {
+            get(remover.deleteTo("a", 15));
+        }
+
+        assertThat(client.replay("a", 1, 19, 2))
+                .extracting(EventStore.StoredEvent::revision)
+                .containsExactly(16L, 17L);
+    }
+
+    @Test
     void the_owner_keeps_appending_while_another_node_removes_old_events() {
         try (var owner = OneNode.open(url);
                 var remover = OneNode.open(url)) {
             var writer = new StoreClient(owner);
-            for (var head = 0; head < 60; head++) {
-                assertThat(writer.append("a", head, "w", "e" + head)).isEqualTo(new Appended(head + 1));
-                if (head % 10 == 9) get(remover.deleteTo("a", head - 1));
+            var head = new AtomicLong();
+            var isOver = new AtomicBoolean();
+            var appends = CompletableFuture.runAsync(() -> {
+                while (!isOver.get())
+                    assertThat(writer.append("a", head.get(), "w", "e"))
+                            .isEqualTo(new Appended(head.incrementAndGet()));
+            });
+            var removed = 0L;
+            try {
+                for (var n = 0; n < 10 && !appends.isDone(); n++) {
+                    var before = head.get();
+                    await().pollInterval(Duration.ofMillis(10))
+                            .until(() -> head.get() > before + 20 || appends.isDone());
+                    removed = head.get() - 5;
+                    get(remover.deleteTo("a", removed));
+                }
+            } finally {
+                isOver.set(true);
             }
+            get(appends);
 
-            assertThat(writer.records("a")).containsExactly("e58", "e59");
+            assertThat(writer.replay("a")).hasSize((int) (head.get() - removed));
         }
     }
 

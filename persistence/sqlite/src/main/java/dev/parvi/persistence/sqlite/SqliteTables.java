@@ -119,7 +119,8 @@ final class SqliteTables implements SqlTables {
         var first = firstRow(row);
         if (!isNew && (first > row.deleted || first == row.head)) return false;
         wrote = true;
-        var end = Math.min(row.deleted, first + DELETED_MAX);
+        // The last row stays when it is deleted, so a batch must not end just before it.
+        var end = row.deleted <= first + DELETED_MAX + 1 ? row.deleted : first + DELETED_MAX;
         if (keys != null) keys.deleteTo(row.number, end);
         deleteEvents.setLong(1, row.number);
         deleteEvents.setLong(2, Math.min(end, row.head - 1));
