@@ -125,6 +125,11 @@ final class ConformanceProofTest {
                     return opener.get();
                 }
 
+                @Override
+                protected long longestSkip() {
+                    return 1_000;
+                }
+
                 /** The in-memory store returns events immediately, so a few empty pages mean that nothing more will come. */
                 @Override
                 void readUntil(FeedReader reader, BooleanSupplier isDone) {

@@ -18,7 +18,6 @@ import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
-import dev.parvi.persistence.memory.InMemoryStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -189,11 +188,17 @@ public abstract class EventStoreConformance extends FeedConformance {
         assertThat(client.find("a", "k2002")).isEmpty();
     }
 
+    /** The in-memory store has an element for each revision. */
+    protected long longestSkip() {
+        return 1_000_000_000;
+    }
+
     @Test
     void a_copy_skips_a_billion_revisions_at_once() {
+        var billion = longestSkip();
         client.appendKeyed("begun", 0, "k1", "k2");
         for (var entity : List.of("new", "begun")) {
-            var billion = store instanceof InMemoryStore ? 1_000 : 1_000_000_000L;
+
             get(store.skipTo(entity, billion));
             get(store.skipTo(entity, 7));
 

@@ -54,6 +54,7 @@ class MetricsReferenceTest {
             backup.showConfigured();
             backup.showAge(Duration.ZERO);
             backup.showStandbyAge(Duration.ZERO);
+            new RetentionMetrics().showDelay("car", Duration.ZERO);
             TopicMetrics.showLag("positions", 1);
             TopicMetrics.onCommitted("positions", 1, 1);
             CertificateMetrics.show("tls.crt", Instant.EPOCH, Instant.now());

@@ -231,13 +231,14 @@ final class RetryIT {
         }
     }
 
-    /** The client cannot depend on the policy of nodes. It is more careful in one case: a deletion also removes the outcome of the earlier attempt. */
+    /** The client cannot depend on the policy of nodes. It is more careful where the outcome of the earlier attempt is gone: after a deletion or retention. */
     @ParameterizedTest
     @Execution(ExecutionMode.SAME_THREAD)
     @EnumSource(value = Rejection.Code.class, mode = EnumSource.Mode.EXCLUDE, names = "UNIMPLEMENTED")
     void a_rejection_after_an_unknown_outcome_is_judged_as_by_a_node(Rejection.Code code) {
         var name = code.name().toLowerCase(Locale.ROOT).replace('_', '-');
         var isUnknown = code == Rejection.Code.DELETED
+                || code == Rejection.Code.KEY_EXPIRED
                 || RetryPolicy.mayBeOvertaken(LedgerCommands.deletion("a", "k"), Rejection.of(code, "no"));
         try (var server = HostileServer.playing(UNKNOWN, problem(409, name, false));
                 var parvi = ParviClient.connect(server.url())) {

@@ -10,4 +10,9 @@ final class InMemoryStoreTest extends EventStoreConformance {
     protected EventStore open() {
         return EventStore.open(StoreSettings.config("store = \"memory:\""));
     }
+
+    @Override
+    protected long longestSkip() {
+        return 1_000;
+    }
 }
