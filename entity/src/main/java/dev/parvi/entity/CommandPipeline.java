@@ -292,7 +292,9 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         if (rejection != null) return new Decision.Answer(rejection);
         if (events.isEmpty())
             return new Decision.Answer(new CommandOutcome.Completed(version.shownRevision(), reply, false));
-        return append(command, events, next, reply, persist.forgets(), now);
+        return persist.forgets()
+                ? append(command, events, ReservedFields.drop(next), ReservedFields.drop(reply), true, now)
+                : append(command, events, next, reply, false, now);
     }
 
     private Decision appendOwn(EntityCommand command, Instant now) {

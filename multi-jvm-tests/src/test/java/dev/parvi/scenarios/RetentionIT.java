@@ -118,7 +118,12 @@ class RetentionIT {
     @Test
     @Order(3)
     void an_idle_entity_expires_and_its_id_is_used_again() throws IOException {
-        add("visit/v", 5, "guest", "Idempotency-Key", "first");
+        add(
+                "visit/v",
+                5,
+                "guest",
+                "Idempotency-Key",
+                KeyTimes.newKey(Instant.now().plus(Duration.ofHours(1))));
         awaitText("/visit?note=guest", "\"id\":\"v\"");
 
         awaitText("/profile/expired", "\"total\":1");
@@ -129,7 +134,7 @@ class RetentionIT {
                 .doesNotContain("guest");
         for (var list : List.of("/visit", "/visit?note=guest", "/visit?note="))
             assertThat(get(list)).startsWith("200").doesNotContain("\"id\"");
-        var again = add("visit/v", 1, "", "If-Match", "\"0\"");
+        var again = add("visit/v", 1, "", "If-Match", "\"0\"", "Idempotency-Key", KeyTimes.newKey(Instant.now()));
         assertThat(again.body()).contains("\"total\":1");
         assertThat(again.headers().firstValue("ETag")).contains("\"3\"");
         assertThat(get("/visit?note=")).contains("\"id\":\"v\"");

@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
 
 /** Lets one node do work for which all nodes must declare the same. They announce what they declare as a cluster role with a prefix. */
 record EqualReleases(Cluster cluster, String prefix) {
@@ -15,13 +16,19 @@ record EqualReleases(Cluster cluster, String prefix) {
 
     /** Two nodes may be chosen during a partition. */
     boolean isChosen() {
-        var own = declared(cluster.selfMember());
-        for (var member : cluster.state().getMembers()) if (!declared(member).equals(own)) return false;
-        return isLeader();
+        return areEqual() && isLeader();
     }
 
+    boolean areEqual() {
+        var own = declared(cluster.selfMember());
+        for (var member : cluster.state().getMembers()) if (!declared(member).equals(own)) return false;
+        return true;
+    }
+
+    /** A node that leaves soon loses its access to the store. */
     boolean isLeader() {
-        return cluster.selfAddress().equals(cluster.state().getLeader());
+        return cluster.selfAddress().equals(cluster.state().getLeader())
+                && cluster.selfMember().status() == MemberStatus.up();
     }
 
     private Set<String> declared(Member member) {

@@ -57,7 +57,9 @@ final class ManagementPort {
         if (node.hosting().servesOperators()) {
             var snapshots = EventStoreExtension.of(node.system()).snapshots();
             new ExplainRoutes(node, explainer, snapshots, positions, code.types()).addTo(server);
-            new RetentionRoutes(node.store(), code.types()).addTo(server);
+            new RetentionRoutes(
+                            node.store(), code.types(), () -> RetentionTask.hasEqualOptions(Cluster.get(node.system())))
+                    .addTo(server);
             new HistoryRoutes(code.entities(), node.store(), snapshots).addTo(server);
             new ConsumerRoutes(positions).addTo(server);
             new ProcessRoutes(node, code.consumers(), code.connectors()::topics).addTo(server);

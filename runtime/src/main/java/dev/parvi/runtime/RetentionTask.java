@@ -57,6 +57,10 @@ final class RetentionTask implements AutoCloseable {
         return types.stream().anyMatch(type -> type.retention().isDeclared());
     }
 
+    static boolean hasEqualOptions(Cluster cluster) {
+        return new EqualReleases(cluster, ROLE).areEqual();
+    }
+
     /** Returns the role of nodes with the same retention; empty without any. */
     static List<String> roles(List<EntityType<?, ?>> types) {
         return EqualReleases.roles(

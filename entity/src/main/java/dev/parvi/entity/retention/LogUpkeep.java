@@ -104,13 +104,16 @@ final class LogUpkeep {
         if (OwnEvents.isExpiry(last.event())) return Futures.done();
         var expireAfter = type.retention().expireAfter();
         var keep = type.retention().keep();
-        var since = activeAt(last);
+        // The time of a key does not delay the expiry, which keeps a digest of the key.
+        var since =
+                OwnEvents.isOwn(last.event()) ? activeAt(last) : last.event().getTimeMillis();
         var expires = expireAfter != null && removal.isOlder(since, expireAfter)
                 ? mayExpire(since)
                 : CompletableFuture.completedFuture(false);
         return expires.thenCompose(isExpiring -> {
             if (isExpiring) return send(Expiry.getDefaultInstance(), last);
-            var needsCheckpoint = keep != null && removal.isOlder(since, keep) && !OwnEvents.isOwn(last.event());
+            var needsCheckpoint =
+                    keep != null && removal.isOlder(activeAt(last), keep) && !OwnEvents.isOwn(last.event());
             return needsCheckpoint
                     ? send(IdleEntity.newBuilder().setSinceMillis(since).build(), last)
                     : Futures.done();

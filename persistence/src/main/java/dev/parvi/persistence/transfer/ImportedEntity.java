@@ -181,6 +181,9 @@ final class ImportedEntity {
      */
     private void requireSame(long revision) {
         var there = StoreRetries.event(target, entity, revision);
+        if (there.isPresent() && writer.equals(FILLER) && !there.get().writer().equals(FILLER))
+            throw new TransferFailure("The export no longer has the events that the target has of " + entity
+                    + ", so they cannot be compared. It was not changed; import into an empty store");
         if (there.isPresent()
                 && !(there.get().writer().equals(writer)
                         && withoutIntent(there.get()).equals(record)))

@@ -120,8 +120,7 @@ public final class RetentionCommand implements Callable<Integer> {
                                 ? " Old data was last removed completely " + TextFormats.age(type.getComplete(), now)
                                         + " ago."
                                 : ""));
-            if (type.getHeld() > 0)
-                out.println("  Old data remains in " + TextFormats.count(type.getHeld()) + " logs:");
+            if (type.getHeld() > 0) out.println("  Delayed removals: " + TextFormats.count(type.getHeld()));
             type.getReasonsList().forEach(reason -> out.println("    " + reason.replaceAll("\\p{Cntrl}+", " ")));
         }
         new TreeMap<>(view.getCopiesMap())
