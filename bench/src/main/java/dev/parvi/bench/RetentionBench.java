@@ -64,13 +64,13 @@ final class RetentionBench implements Callable<Integer> {
 
     /** The jar only names the classes, which are on the class path. */
     private static List<String> settings(StartedStore started, Path folder) throws IOException {
-        var file = folder.resolve("meters.jar");
-        try (var jar = new JarOutputStream(Files.newOutputStream(file))) {
+        var jars = Files.createDirectory(folder.resolve("jars"));
+        try (var jar = new JarOutputStream(Files.newOutputStream(jars.resolve("meters.jar")))) {
             jar.putNextEntry(new JarEntry("META-INF/services/" + Entity.class.getName()));
             jar.write((Meters.Bounded.class.getName() + "\n" + Meters.Unbounded.class.getName())
                     .getBytes(StandardCharsets.UTF_8));
         }
-        return Stream.concat(started.settings().stream(), Stream.of("parvi.node.entities=[\"" + file + "\"]"))
+        return Stream.concat(started.settings().stream(), Stream.of("parvi.node.entities=[\"" + jars + "\"]"))
                 .toList();
     }
 
