@@ -8,17 +8,19 @@ import dev.parvi.entity.delivery.Withheld;
 import dev.parvi.entity.outcomes.LogPages;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.outcomes.RemovalLog;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.RemovalEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 
@@ -34,6 +36,8 @@ final class Removal {
 
     /** A key that delays a removal by more than this is reported. */
     private static final Duration KEY_AHEAD_USUAL = Duration.ofMinutes(15);
+
+    private static final int ENDS_MAX = 1_024;
 
     private final DeliveryStore store;
     private final ConsumerProgress progress;
@@ -112,7 +116,7 @@ final class Removal {
             ToLongFunction<Logs.Entry> lastOf,
             ToLongFunction<Logs.Entry> ageFrom,
             LongFunction<CompletableFuture<Void>> isUnused) {
-        var last = new AtomicLong();
+        var ends = new ArrayList<Long>();
         var lacksCopy = new AtomicBoolean();
         var isKeyAhead = new AtomicBoolean();
         return LogPages.scan(store, log.log(), log.removed() + 1, log.head(), entry -> {
@@ -125,21 +129,36 @@ final class Removal {
                         return false;
                     }
                     lacksCopy.set(!isCopied(millis));
-                    if (!lacksCopy.get()) last.set(Math.max(last.get(), removable));
+                    if (!lacksCopy.get() && removable > log.removed()) add(removable, ends);
                     return !lacksCopy.get();
                 })
-                .thenCompose(done -> last.get() <= log.removed()
-                        ? Futures.done()
-                        : isUnused.apply(last.get())
-                                .thenCompose(unused -> announce(log, entity, last.get()))
-                                .thenCompose(announced -> isUnused.apply(last.get()))
-                                .thenCompose(unused -> store.erase(log.log(), last.get())))
+                .thenCompose(done -> ends.isEmpty() ? Futures.done() : removeTo(ends, log, entity, isUnused))
                 .thenRun(() -> {
                     if (lacksCopy.get()) reportCopies();
                     if (isKeyAhead.get())
                         throw new Withheld(
                                 "the removal waits for a key whose time was in the future; correct the clock of its sender");
                 });
+    }
+
+    /** A long list loses every second of its entries. */
+    private static void add(long end, List<Long> ends) {
+        if (ends.size() == ENDS_MAX) for (var n = ENDS_MAX - 1; n > 0; n -= 2) ends.remove(n);
+        ends.add(end);
+    }
+
+    /** Tries earlier ends if the last one is needed, and still fails then. Otherwise a consumer that is always late would prevent all removals. */
+    private CompletableFuture<Void> removeTo(
+            List<Long> ends, DeliveryStore.Extent log, String entity, LongFunction<CompletableFuture<Void>> isUnused) {
+        long last = ends.get(ends.size() - 1);
+        return isUnused.apply(last)
+                .thenCompose(unused -> announce(log, entity, last))
+                .thenCompose(announced -> isUnused.apply(last))
+                .thenCompose(unused -> store.erase(log.log(), last))
+                .exceptionallyCompose(failure -> ends.size() > 1 && Failures.cause(failure) instanceof Withheld
+                        ? removeTo(ends.subList(0, ends.size() / 2), log, entity, isUnused)
+                                .thenCompose(partly -> CompletableFuture.failedFuture(failure))
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Stores what must remain of the outcomes up to this entry. */
