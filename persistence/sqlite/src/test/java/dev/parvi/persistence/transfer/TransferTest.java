@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class TransferTest {
     @TempDir
@@ -95,14 +97,14 @@ final class TransferTest {
     void a_different_entity_is_reported_and_unchanged() {
         Stores.append(source, "a/1", "w", 3, 10);
         Stores.append(target, "a/1", "another", 2, 10);
-        requireRefusedAndUntouched();
+        requireRefusedAndUntouched("another a/1");
     }
 
     @Test
     void a_different_entity_with_newer_events_is_reported_and_unchanged() {
         Stores.append(source, "a/1", "w", 3, 10);
         Stores.append(target, "a/1", "another", 5, 10);
-        requireRefusedAndUntouched();
+        requireRefusedAndUntouched("another a/1");
     }
 
     @Test
@@ -110,17 +112,16 @@ final class TransferTest {
         Stores.append(source, "a/1", "w", 30, 10);
         get(source.deleteTo("a/1", 12));
         Stores.append(target, "a/1", "another", 20, 10);
-        requireRefusedAndUntouched();
+        requireRefusedAndUntouched("another a/1");
     }
 
-    @Test
-    void an_entity_whose_events_were_all_deleted_in_the_export_keeps_those_of_the_target() {
-        for (var events : new int[] {7, 12, 20}) Stores.append(target, "a/" + events, "another", events, 10);
-        for (var events : new int[] {7, 12, 20}) {
-            Stores.append(source, "a/" + events, "w", 12, 10);
-            get(source.deleteTo("a/" + events, 12));
-        }
-        requireRefusedAndUntouched();
+    @ParameterizedTest
+    @CsvSource({"7, cannot be compared", "12, cannot be compared", "20, another a/1"})
+    void an_entity_whose_events_were_all_deleted_in_the_export_keeps_those_of_the_target(int events, String reason) {
+        Stores.append(target, "a/1", "another", events, 10);
+        Stores.append(source, "a/1", "w", 12, 10);
+        get(source.deleteTo("a/1", 12));
+        requireRefusedAndUntouched(reason);
     }
 
     @Test
@@ -194,12 +195,12 @@ final class TransferTest {
         }
     }
 
-    private void requireRefusedAndUntouched() {
+    private void requireRefusedAndUntouched(String reason) {
         export("");
         var before = Stores.contents(target);
         assertThatThrownBy(() -> importAll(""))
                 .isInstanceOf(TransferFailure.class)
-                .hasMessageContaining("another a/");
+                .hasMessageContaining(reason);
         assertThat(Stores.contents(target)).isEqualTo(before);
     }
 
