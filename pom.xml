@@ -105,6 +105,7 @@
     <junit.version>5.13.4</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.6</assertj.version>
+    <grpc.version>1.85.1</grpc.version>
     <awaitility.version>4.3.0</awaitility.version>
     <reactive.streams.version>1.0.4</reactive.streams.version>
     <json.schema.version>2.0.1</json.schema.version>

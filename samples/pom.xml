@@ -18,6 +18,12 @@
     <dependency><groupId>build.buf</groupId><artifactId>protovalidate</artifactId></dependency>
     <dependency><groupId>ch.hsr</groupId><artifactId>geohash</artifactId><version>1.4.0</version></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>${grpc.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId><version>${grpc.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId><version>${grpc.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>${grpc.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.cloudevents</groupId><artifactId>cloudevents-json-jackson</artifactId><version>4.0.1</version><scope>test</scope></dependency>
+    <dependency><groupId>com.standardwebhooks</groupId><artifactId>standardwebhooks</artifactId><version>1.3.0</version><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -103,6 +109,9 @@
               <goal>generate</goal>
               <goal>generate-test</goal>
             </goals>
+            <configuration>
+              <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
+            </configuration>
           </execution>
           <execution>
             <!-- The tests call the samples like an external program. -->
@@ -121,6 +130,31 @@
                   <options>http-client</options>
                 </jvmMavenPlugin>
               </jvmMavenPlugins>
+            </configuration>
+          </execution>
+          <execution>
+            <id>grpc-clients</id>
+            <goals>
+              <goal>generate-test</goal>
+            </goals>
+            <configuration>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
+                <sourceDirectory>${project.basedir}/../protobuf/src/main/protobuf</sourceDirectory>
+              </sourceDirectories>
+              <includes>
+                <include>bank/v1/account.proto</include>
+                <include>parvi/v1/live.proto</include>
+              </includes>
+              <javaEnabled>false</javaEnabled>
+              <jvmMavenPlugins combine.self="override"/>
+              <binaryMavenPlugins>
+                <binaryMavenPlugin>
+                  <groupId>io.grpc</groupId>
+                  <artifactId>protoc-gen-grpc-java</artifactId>
+                  <version>${grpc.version}</version>
+                </binaryMavenPlugin>
+              </binaryMavenPlugins>
             </configuration>
           </execution>
         </executions>

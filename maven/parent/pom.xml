@@ -139,6 +139,8 @@
               <!-- Otherwise the classes of renamed and removed messages would remain. -->
               <incrementalCompilation>false</incrementalCompilation>
               <cleanOutputDirectories>true</cleanOutputDirectories>
+              <!-- For parvi proto. -->
+              <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
               <jvmMavenPlugins>
                 <jvmMavenPlugin>
                   <groupId>dev.parvi</groupId>

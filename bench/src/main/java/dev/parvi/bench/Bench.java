@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
             SecurityBench.class,
             GrowthBench.class,
             RetentionBench.class,
+            ClientBench.class,
             BackupBench.class,
             ClusterBench.class,
             PeersBench.class

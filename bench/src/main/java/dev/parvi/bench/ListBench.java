@@ -157,17 +157,21 @@ final class ListBench implements Callable<Integer> {
             lists.put("of three sellers", () -> seller.get() + "&" + seller.get() + "&" + seller.get() + "&limit=50");
             lists.put("of a seller, with states", () -> seller.get() + "&limit=20&with=get");
             var readers = new LinkedHashMap<String, Readers>();
-            lists.forEach((name, list) -> readers.put(name, reader -> () -> {
-                String query;
-                synchronized (random) {
-                    query = list.get();
-                }
-                node.timed("GET", "/auction?" + query, "");
-            }));
+            var totals = new LinkedHashMap<String, Supplier<String>>();
+            totals.put("count of a seller", seller);
+            totals.put(
+                    "count of twelve hours",
+                    () -> "status=STATUS_OPEN&endsAt.before=" + begin.plus(Duration.ofHours(12)));
+            lists.forEach((name, query) -> readers.put(name, readersOf(node, "/auction?", query)));
+            totals.forEach((name, query) -> readers.put(name, readersOf(node, "/_totals/auction?", query)));
             // Otherwise the first list would be measured on a JVM that still compiles.
             for (var each : readers.values()) run(each);
             for (var each : readers.entrySet()) measure("Parvi: " + each.getKey(), each.getValue());
         }
+    }
+
+    private static Readers readersOf(MeasuredNode node, String path, Supplier<String> query) {
+        return reader -> () -> node.timed("GET", path + query.get(), "");
     }
 
     private void measureSql() throws InterruptedException, SQLException {
@@ -196,6 +200,10 @@ final class ListBench implements Callable<Integer> {
             queries.put(
                     "of three sellers",
                     () -> "seller IN (" + seller.get() + ", " + seller.get() + ", " + seller.get() + ") LIMIT 50");
+            queries.put("count of a seller", () -> "seller = " + seller.get());
+            queries.put(
+                    "count of twelve hours",
+                    () -> "status = 1 AND ends_at < '" + begin.plus(Duration.ofHours(12)) + "'");
             for (var query : queries.entrySet())
                 measure("SQL: " + query.getKey(), reader -> {
                     var statement = server.connect().createStatement();
@@ -204,7 +212,9 @@ final class ListBench implements Callable<Integer> {
                         synchronized (random) {
                             where = query.getValue().get();
                         }
-                        try (var rows = statement.executeQuery("SELECT * FROM auction WHERE " + where)) {
+                        try (var rows = statement.executeQuery(
+                                "SELECT " + (query.getKey().startsWith("count") ? "count(*)" : "*")
+                                        + " FROM auction WHERE " + where)) {
                             while (rows.next()) rows.getString(1);
                         }
                     };

@@ -1,6 +1,7 @@
 package dev.parvi.entity;
 
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The context of a command, for decisions that depend on it. Event methods do not get a context, because a replay must not depend on the
@@ -11,10 +12,22 @@ import java.time.Instant;
  *     store is restored, and jumps then
  * @param principal the principal on whose behalf the command runs; empty if the caller is not authenticated
  * @param time the wall-clock time of the node when the command reached its entity. It may be earlier than that of the previous command
+ * @param roles those with which the principal has signed in; empty for consumers and timers
  */
-public record CommandContext(String entityId, long revision, String principal, Instant time) {
+public record CommandContext(String entityId, long revision, String principal, Instant time, List<String> roles) {
     /** Present on threads whose code has read the time or the principal since {@link #forgetReads}. */
     private static final ThreadLocal<Boolean> READ = new ThreadLocal<>();
+
+    /** Creates the context of a caller without roles. */
+    public CommandContext(String entityId, long revision, String principal, Instant time) {
+        this(entityId, revision, principal, time, List.of());
+    }
+
+    @Override
+    public List<String> roles() {
+        READ.set(true);
+        return roles;
+    }
 
     @Override
     public String principal() {

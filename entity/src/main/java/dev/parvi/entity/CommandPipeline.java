@@ -11,6 +11,7 @@ import dev.parvi.protobuf.CheckpointSummary;
 import dev.parvi.protobuf.EventCheckpoint;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Expiry;
+import dev.parvi.protobuf.InnerQuery;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.protobuf.Tombstone;
@@ -474,8 +475,10 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
         /** Calls the entity's code, which may throw any exception. */
         Effect<?> decide(EntityCommand command, Instant now) {
-            var context = new CommandContext(id, shownRevision(), command.principal(), now);
+            var context = new CommandContext(id, shownRevision(), command.principal(), now, command.roles());
             CommandContext.forgetReads();
+            if (command.request() instanceof InnerQuery)
+                return InnerQueries.answer(command, state, inner -> answer(inner, now));
             return entity.decide(command.method(), state, command.request(), context);
         }
 

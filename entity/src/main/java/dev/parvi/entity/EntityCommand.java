@@ -3,6 +3,7 @@ package dev.parvi.entity;
 import com.google.protobuf.Message;
 import dev.parvi.entity.util.EntityName;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * A command or query for an entity.
@@ -18,6 +19,7 @@ import java.time.Instant;
  *     clock of its node is behind
  * @param origin the sender, which determines the earlier outcomes that the command can find
  * @param keyTime the time that belongs to the key if that does not contain one, or {@link Instant#EPOCH}. It must be the same in each attempt
+ * @param roles those of the principal
  */
 public record EntityCommand(
         EntityType<?, ?> type,
@@ -32,7 +34,8 @@ public record EntityCommand(
         String trace,
         Instant notBefore,
         Origin origin,
-        Instant keyTime) {
+        Instant keyTime,
+        List<String> roles) {
     /** Accepts the command at any revision. */
     public static final long ANY_REVISION = -1;
 
@@ -50,7 +53,7 @@ public record EntityCommand(
     @Deprecated
     public static final String MADE_KEY_PREFIX = GENERATED_KEY_PREFIX;
 
-    /** Creates a command without a time beside its key. */
+    /** Creates a command without roles, and without a time beside its key. */
     public EntityCommand(
             EntityType<?, ?> type,
             String id,
@@ -77,7 +80,8 @@ public record EntityCommand(
                 trace,
                 notBefore,
                 origin,
-                Instant.EPOCH);
+                Instant.EPOCH,
+                List.of());
     }
 
     /** Creates a command of a client. */
@@ -175,7 +179,32 @@ public record EntityCommand(
                 trace,
                 notBefore,
                 origin,
-                time);
+                time,
+                roles);
+    }
+
+    public EntityCommand withRoles(List<String> ofPrincipal) {
+        return new EntityCommand(
+                type,
+                id,
+                method,
+                request,
+                idempotencyKey,
+                keyIsFresh,
+                expectedRevision,
+                deadline,
+                principal,
+                trace,
+                notBefore,
+                origin,
+                keyTime,
+                ofPrincipal);
+    }
+
+    /** Returns another query of the same caller to the same entity, at any revision. */
+    EntityCommand asQuery(EntityType.Method query, Message ofQuery) {
+        return new EntityCommand(type, id, query, ofQuery, "", true, ANY_REVISION, deadline, principal, trace)
+                .withRoles(roles);
     }
 
     /** Returns whether the receiver stores the outcome even if it has no events. A consumer asks that of a query by giving it a key. */
@@ -203,6 +232,7 @@ public record EntityCommand(
                 traceparent,
                 from,
                 sender,
-                keyTime);
+                keyTime,
+                roles);
     }
 }

@@ -6,6 +6,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TypeRegistry;
 import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.IdleEntity;
+import dev.parvi.protobuf.InnerAnswer;
+import dev.parvi.protobuf.InnerQuery;
 import dev.parvi.protobuf.OptionsProto;
 import dev.parvi.protobuf.schema.ListIndex;
 import dev.parvi.protobuf.schema.Retention;
@@ -34,6 +36,9 @@ public final class EntityType<S extends Message, E extends Message> {
             new Method(-2, ".Checkpoint", "", false, IdleEntity.getDefaultInstance(), Empty.getDefaultInstance());
     private static final Method EXPIRY_METHOD =
             new Method(-3, ".Expire", "", false, Expiry.getDefaultInstance(), Empty.getDefaultInstance());
+
+    private static final Method READ_METHOD =
+            new Method(-4, ".Read", "", true, InnerQuery.getDefaultInstance(), InnerAnswer.getDefaultInstance());
 
     private final String name;
     private final ServiceDescriptor service;
@@ -136,6 +141,7 @@ public final class EntityType<S extends Message, E extends Message> {
 
     /** Returns the method with this rpc name, or null. Also finds the {@link #deletion}. */
     public @Nullable Method method(String rpcName) {
+        if (rpcName.equals(READ_METHOD.name())) return READ_METHOD;
         if (rpcName.equals(CHECKPOINT_METHOD.name())) return retention.keep() == null ? null : CHECKPOINT_METHOD;
         if (rpcName.equals(EXPIRY_METHOD.name())) return retention.expireAfter() == null ? null : EXPIRY_METHOD;
         return rpcName.equals(DELETION) ? deletion().orElse(null) : methods.get(rpcName);
@@ -158,6 +164,11 @@ public final class EntityType<S extends Message, E extends Message> {
     /** Returns the command that stores one of Parvi's own events, which is its request. */
     static Method methodOf(Message own) {
         return own instanceof Expiry ? EXPIRY_METHOD : CHECKPOINT_METHOD;
+    }
+
+    /** Returns the query of {@link InnerQueries}. */
+    static Method read() {
+        return READ_METHOD;
     }
 
     /** Returns the name of the id variable in custom paths; empty for the default. */

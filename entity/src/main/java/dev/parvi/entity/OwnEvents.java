@@ -45,7 +45,7 @@ public final class OwnEvents {
 
     /** Returns whether the command is one of {@link #command}. */
     public static boolean isCommand(EntityCommand command) {
-        return command.method().index() < 0 && !command.method().isDeletion();
+        return command.request() instanceof IdleEntity || command.request() instanceof Expiry;
     }
 
     /**

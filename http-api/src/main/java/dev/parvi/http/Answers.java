@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -43,6 +44,9 @@ import scala.collection.immutable.Nil$;
 
 /** Builds responses. Parts that all responses share are created once. */
 final class Answers {
+    /** The problem of a response, for protocols that have another form for it. */
+    static final AttributeKey<HttpProblem> PROBLEM = AttributeKey.create("problem", HttpProblem.class);
+
     private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
     private static final HttpProtocol PROTOCOL = HttpResponse.apply$default$4();
     private static final StatusCode OK = StatusCode.int2StatusCode(200);
@@ -185,6 +189,10 @@ final class Answers {
         return response(OK, headers, BodyFormat.JSON.contentType(), body.toBytes());
     }
 
+    static HttpResponse message(BodyFormat format, ByteString bytes) {
+        return response(OK, with(NO_STORE, NO_HEADERS), format.contentType(), bytes.toArray());
+    }
+
     static HttpResponse unknownKey(String key) {
         return problem(HttpProblem.of(ProblemKind.UNKNOWN_KEY, UNKNOWN_KEY).withKey(key));
     }
@@ -321,8 +329,12 @@ final class Answers {
 
     /** Returns an internal error, and logs its cause. */
     static HttpResponse internal(Throwable failure) {
+        return problem(internalProblem(failure));
+    }
+
+    static HttpProblem internalProblem(Throwable failure) {
         LOG.error("a request failed inside the HTTP server", failure);
-        return problem(HttpProblem.of(ProblemKind.INTERNAL, "the cause is in the log of this node"));
+        return HttpProblem.of(ProblemKind.INTERNAL, "the cause is in the log of this node");
     }
 
     /** Returns the problem for a response that is too long. The effects of the request remain. */
@@ -341,7 +353,8 @@ final class Answers {
             headers = with(new RawHeader("WWW-Authenticate", problem.challenge()), headers);
         if (!problem.allow().isEmpty()) headers = with(new RawHeader("Allow", problem.allow()), headers);
         var status = StatusCode.int2StatusCode(problem.kind().status());
-        return response(status, headers, PROBLEM_JSON, problem.toJson());
+        return (HttpResponse)
+                response(status, headers, PROBLEM_JSON, problem.toJson()).addAttribute(PROBLEM, problem);
     }
 
     private static HttpResponse empty(StatusCode status, List<HttpHeader> headers) {

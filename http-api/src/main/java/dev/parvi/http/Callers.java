@@ -1,6 +1,7 @@
 package dev.parvi.http;
 
 import com.google.protobuf.Message;
+import dev.parvi.entity.lists.ListFilter;
 import dev.parvi.http.signin.AuditLog;
 import dev.parvi.http.signin.Credentials;
 import dev.parvi.http.signin.NotSignedIn;
@@ -10,6 +11,7 @@ import dev.parvi.http.tls.TlsSettings.ClientCertificates;
 import dev.parvi.http.validation.AccessRule;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -134,10 +136,33 @@ final class Callers {
      * @param message the request message, or null if there is none
      */
     void requireAccess(AccessRule rule, String id, @Nullable Message message, PendingAnswer answer) {
-        if (!settings.isClosed() || rule.permits(answer.caller(), id, message)) return;
-        throw refusal(
-                ProblemKind.PERMISSION_DENIED,
-                "the access rules of the entity type do not permit this",
-                "Bearer error=\"insufficient_scope\"");
+        if (settings.isClosed() && !rule.permits(answer.caller(), id, message)) throw denial();
+    }
+
+    void requirePrincipal(PendingAnswer answer) {
+        if (settings.isClosed() && !answer.caller().isSignedIn()) throw unauthenticated();
+    }
+
+    /** Logs a read that is one of several in a request. */
+    void auditRead(Routes.Destination destination, String outcome, PendingAnswer answer) {
+        audit.write(false, answer.caller().id(), destination.action(), destination.entity(), outcome);
+    }
+
+    /** Refuses a list whose conditions the rule does not permit. */
+    void requireList(AccessRule rule, List<ListFilter> filters, PendingAnswer answer) {
+        if (settings.isClosed() && !rule.permitsList(answer.caller(), filters)) throw denial();
+    }
+
+    /** Returns what the state must permit, or null if any state does. Refuses a request that no state could permit. */
+    @Nullable
+    StateGuard guard(AccessRule rule, String id, @Nullable Message message, PendingAnswer answer) {
+        if (!settings.isClosed() || rule.permits(answer.caller(), id, message)) return null;
+        if (!rule.needsState() || !answer.caller().isSignedIn()) throw denial();
+        return new StateGuard(rule, answer.caller(), id, message);
+    }
+
+    static Refusal denial() {
+        return refusal(
+                ProblemKind.PERMISSION_DENIED, StateGuard.DENIED.message(), "Bearer error=\"insufficient_scope\"");
     }
 }

@@ -18,7 +18,7 @@ final class Cors {
             + " Last-Event-ID, Min-Revision, Request-Timeout, traceparent, tracestate";
     /** The response headers that a page could not read otherwise. */
     private static final String SHOWN =
-            "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Possibly-Outdated, Retry-After, Unreadable-Fields";
+            "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Parvi-Revision, Possibly-Outdated, Retry-After, Unreadable-Fields";
 
     private static final HttpHeader VARY = new RawHeader("Vary", "Origin");
     private static final HttpHeader EXPOSE = new RawHeader("Access-Control-Expose-Headers", SHOWN);

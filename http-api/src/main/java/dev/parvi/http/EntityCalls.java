@@ -143,8 +143,7 @@ final class EntityCalls {
         /** Checks the access rule, waits for a permit, asks the entity, and converts its outcome. */
         CompletableFuture<HttpResponse> send(Message request, Function<CommandOutcome.Completed, HttpResponse> shown) {
             requireNoneMatchOnQuery();
-            var sender = sender();
-            callers.requireAccess(target.access(), target.id(), request, pending);
+            var sender = sender(callers.guard(target.access(), target.id(), request, pending));
             if (settings.isClosed()) admissionFilter.requireRate(target);
             var deadlineNanos = startedNanos + head.timeout().toNanos();
             var command = command(request, deadlineNanos);
@@ -170,19 +169,25 @@ final class EntityCalls {
             var span = RequestSpan.begin(target.route().type().name(), target.id(), method.name(), head.trace());
             pending.setSpan(span);
             return new EntityCommand(
-                    target.route().type(),
-                    target.id(),
-                    method,
-                    request,
-                    key,
-                    head.key().isEmpty(),
-                    head.expectedRevision(),
-                    Instant.now().plusNanos(deadlineNanos - System.nanoTime()),
-                    pending.caller().id(),
-                    span.traceparent());
+                            target.route().type(),
+                            target.id(),
+                            method,
+                            request,
+                            key,
+                            head.key().isEmpty(),
+                            head.expectedRevision(),
+                            Instant.now().plusNanos(deadlineNanos - System.nanoTime()),
+                            pending.caller().id(),
+                            span.traceparent())
+                    .withRoles(pending.caller().roles());
         }
 
-        private EntityClient sender() {
+        /** A rule decides on the current state, and before the caller learns a revision. */
+        private EntityClient sender(@Nullable StateGuard guard) {
+            if (guard != null)
+                return query -> StateGuard.around(client, guard)
+                        .ask(query)
+                        .thenApply(outcome -> MinRevisionQuery.atLeast(head.minRevision(), outcome));
             if (head.minRevision() == RequestHead.CURRENT) return client;
             if (!target.route().method().isQuery())
                 throw Refusal.ofField(

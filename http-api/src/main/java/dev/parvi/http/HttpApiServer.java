@@ -6,6 +6,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.http.admission.Admission;
 import dev.parvi.http.json.Codecs;
 import dev.parvi.http.json.JsonBytes;
+import dev.parvi.http.live.Watches;
 import dev.parvi.http.openapi.OpenApi;
 import dev.parvi.http.openapi.Pages;
 import dev.parvi.http.server.Listener;
@@ -20,18 +21,25 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The HTTP server of one node. It gives access to all entities of the given types, on any node of the cluster. */
 public final class HttpApiServer {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpApiServer.class);
     private static final Duration LEAVING_TIME = Duration.ofSeconds(1);
     private static final Duration ANSWER_TIME = Duration.ofMillis(500);
 
-    private final Listener listener;
+    /** That of the client port, and then that of gRPC if it is on. */
+    private final List<Listener> listeners;
+
     private final RequestHandler handler;
     private final Retries retries;
     private final Admission admission;
@@ -39,10 +47,10 @@ public final class HttpApiServer {
     private @Nullable CompletableFuture<Void> drained;
 
     private HttpApiServer(
-            Listener listener, RequestHandler handler, Retries retries, Admission admission, TlsSettings tls) {
+            List<Listener> listeners, RequestHandler handler, Retries retries, Admission admission, TlsSettings tls) {
         this.tls = tls;
         this.admission = admission;
-        this.listener = listener;
+        this.listeners = listeners;
         this.handler = handler;
         this.retries = retries;
     }
@@ -79,21 +87,52 @@ public final class HttpApiServer {
         var calls = new EntityCalls(
                 client, history, messages, bodies, settings, answers, retries, admissionFilter, callers);
         var listReplies = new ListReplies(system, client, messages, settings, answers, retries, callers);
-        var lookups = new Lookups(history, streams, calls, listReplies, settings, answers, admissionFilter, callers);
-        var handler = new RequestHandler(routes, pages, lookups, calls, bodies, settings, admissionFilter, callers);
+        var lists = new ListReads(history, listReplies, settings, callers);
+        var queries = new LiveQueries(client, messages, retries, callers, answers);
+        var live = new LiveStreams(routes, streams, new Watches(history, system.dispatcher()), queries, lists, bodies);
+        var guarded = new GuardedHistories(client, retries, settings.waiting().requestTimeout());
+        var lookups =
+                new Lookups(history, streams, calls, lists, live, guarded, settings, answers, admissionFilter, callers);
+        var rpcs = new RpcCalls(routes, calls, live, bodies, admissionFilter, callers, settings);
+        var handler =
+                new RequestHandler(routes, pages, lookups, calls, rpcs, bodies, settings, admissionFilter, callers);
         try {
-            var listener = Listener.bind(
+            return CompletableFuture.completedFuture(
+                    new HttpApiServer(bind(system, settings, handler), handler, retries, admission, settings.tls()));
+        } catch (IllegalStateException failure) {
+            retries.stop();
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+
+    private static List<Listener> bind(ActorSystem system, HttpSettings settings, RequestHandler handler) {
+        var listeners = new ArrayList<Listener>();
+        try {
+            var pekko = PekkoServer.settings(system, settings);
+            listeners.add(Listener.bind(
                     system,
                     new InetSocketAddress(settings.host(), settings.port()),
-                    PekkoServer.settings(system, settings),
+                    pekko,
                     settings.tls(),
                     settings.connections(),
-                    settings.echoRoute() ? new EchoRoute(handler) : handler);
-            return CompletableFuture.completedFuture(
-                    new HttpApiServer(listener, handler, retries, admission, settings.tls()));
+                    settings.echoRoute() ? new EchoRoute(handler) : handler));
+            if (settings.grpcPort() == HttpSettings.OFF) return listeners;
+            listeners.add(Listener.bindHttp2(
+                    system,
+                    new InetSocketAddress(settings.host(), settings.grpcPort()),
+                    pekko,
+                    settings.tls(),
+                    settings.connections(),
+                    handler::applyHttp2));
+            LOG.info("gRPC is on port {}", listeners.get(1).address().getPort());
+            return listeners;
         } catch (IOException | RuntimeException failure) {
-            retries.stop();
-            return CompletableFuture.failedFuture(notBound(settings, failure));
+            for (var bound : listeners) {
+                var unused = bound.unbind().thenCompose(done -> bound.terminate(Duration.ZERO));
+            }
+            throw listeners.isEmpty()
+                    ? notBound(settings, "port", settings.port(), failure)
+                    : notBound(settings, "grpc-port", settings.grpcPort(), failure);
         }
     }
 
@@ -116,9 +155,16 @@ public final class HttpApiServer {
 
     public HttpFigures figures() {
         var load = admission.load();
-        var refused = new TreeMap<>(listener.cuts());
+        var refused = new TreeMap<String, Long>();
+        listeners.forEach(each -> each.cuts().forEach((reason, count) -> refused.merge(reason, count, Long::sum)));
         admission.refused().forEach((reason, count) -> refused.merge(reason, count, Long::sum));
-        return new HttpFigures(listener.size(), load.requests(), load.running(), load.queued(), load.limit(), refused);
+        return new HttpFigures(
+                listeners.stream().mapToInt(Listener::size).sum(),
+                load.requests(),
+                load.running(),
+                load.queued(),
+                load.limit(),
+                refused);
     }
 
     public TlsSettings tls() {
@@ -127,7 +173,7 @@ public final class HttpApiServer {
 
     /** Returns the address on which the server listens, with the actual port. */
     public InetSocketAddress address() {
-        return listener.address();
+        return listeners.get(0).address();
     }
 
     /**
@@ -146,21 +192,25 @@ public final class HttpApiServer {
         retries.endAfter(limit);
         var left = new CompletableFuture<Void>();
         retries.after(leaving, () -> left.complete(null));
-        return listener.unbind()
+        return all(Listener::unbind)
                 .thenCombine(left, (done, nothing) -> limit.minus(leaving).plus(ANSWER_TIME))
-                .thenCompose(listener::terminate)
+                .thenCompose(rest -> all(each -> each.terminate(rest)))
                 .handle((done, failure) -> {
                     retries.stop();
                     return null;
                 });
     }
 
-    private static IllegalStateException notBound(HttpSettings settings, Throwable failure) {
+    private CompletableFuture<Void> all(Function<Listener, CompletableFuture<Void>> step) {
+        return CompletableFuture.allOf(listeners.stream().map(step).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static IllegalStateException notBound(HttpSettings settings, String key, int port, Throwable failure) {
         var cause = failure;
         while (cause.getCause() != null) cause = cause.getCause();
         return new IllegalStateException(
-                "cannot listen on " + settings.host() + ":" + settings.port() + ": " + cause
-                        + ". Free the port, or choose another with parvi.http.port (0 selects a free one)",
+                "cannot listen on " + settings.host() + ":" + port + ": " + cause
+                        + ". Free the port, or choose another with parvi.http." + key + " (0 selects a free one)",
                 failure);
     }
 }

@@ -19,12 +19,14 @@ import java.util.regex.Pattern;
  * The settings of the HTTP server under {@code parvi.http}. The file {@code reference.conf} explains them.
  *
  * @param port the port, or 0 for a free one
+ * @param grpcPort the same for gRPC, or {@link #OFF}
  * @param principalHeader the name of the request header with the principal, in lower case; empty if there is none
  * @param gzipBytesMin the minimum length of a response that is compressed
  */
 public record HttpSettings(
         String host,
         int port,
+        int grpcPort,
         TlsSettings tls,
         Limits limits,
         Waiting waiting,
@@ -36,6 +38,8 @@ public record HttpSettings(
         int gzipBytesMin,
         SecuritySettings security,
         boolean echoRoute) {
+    static final int OFF = -1;
+
     private static final int DEPTH_CEILING = 100;
     private static final Pattern HEADER = Pattern.compile("[a-z0-9-]*");
     /** Principals are stored with events, where credentials do not belong. */
@@ -68,6 +72,7 @@ public record HttpSettings(
         return new HttpSettings(
                 http.getString("host"),
                 http.getInt("port"),
+                grpcPort(http.getString("grpc-port")),
                 TlsSettings.from(config, "parvi.http.tls"),
                 new Limits(
                         bytes(http, "body-bytes-max"),
@@ -94,11 +99,22 @@ public record HttpSettings(
                 http.getBoolean("echo-route"));
     }
 
+    private static int grpcPort(String text) {
+        if (text.equals("off")) return OFF;
+        require(
+                text.matches("\\d{1,5}") && Integer.parseInt(text) <= 65_535,
+                "grpc-port",
+                "must be off, or 0 to 65535",
+                text);
+        return Integer.parseInt(text);
+    }
+
     /** Returns a copy with another port. */
     public HttpSettings withPort(int other) {
         return new HttpSettings(
                 host,
                 other,
+                grpcPort,
                 tls,
                 limits,
                 waiting,

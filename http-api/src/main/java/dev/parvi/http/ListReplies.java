@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.http.streams.EntityHistory.EntityHead;
 import dev.parvi.http.streams.EntityHistory.Listed;
@@ -60,6 +62,8 @@ final class ListReplies {
         private final RequestHead head;
         private final PendingAnswer pending;
         private final long deadlineNanos;
+        private volatile boolean hasMissedAny;
+        private volatile boolean dependsOnContext;
 
         private Queries(MethodRoute query, Message request, RequestHead head, PendingAnswer pending) {
             this.query = query;
@@ -89,26 +93,44 @@ final class ListReplies {
         }
 
         private CompletableFuture<byte[]> ask(EntityHead entity) {
+            StateGuard guard;
             try {
-                callers.requireAccess(query.access(), entity.id(), request, pending);
+                guard = callers.guard(query.access(), entity.id(), request, pending);
             } catch (Refusal refusal) {
                 return CompletableFuture.completedFuture(Answers.listed(entity, refusal.problem()));
             }
             var command = new EntityCommand(
-                    query.type(),
-                    entity.id(),
-                    query.method(),
-                    request,
-                    "",
-                    true,
-                    EntityCommand.ANY_REVISION,
-                    Instant.now().plusNanos(deadlineNanos - System.nanoTime()),
-                    pending.caller().id(),
-                    head.trace());
-            return retries.ask(client, command, deadlineNanos, () -> {}).thenApply(outcome -> shown(entity, outcome));
+                            query.type(),
+                            entity.id(),
+                            query.method(),
+                            request,
+                            "",
+                            true,
+                            EntityCommand.ANY_REVISION,
+                            Instant.now().plusNanos(deadlineNanos - System.nanoTime()),
+                            pending.caller().id(),
+                            head.trace())
+                    .withRoles(pending.caller().roles());
+            return retries.ask(StateGuard.around(client, guard), command, deadlineNanos, () -> {})
+                    .thenApply(outcome -> shown(entity, outcome));
+        }
+
+        /** Returns whether an entity was not available, so that the same page may get other replies later. */
+        boolean hasMissedAny() {
+            return hasMissedAny;
+        }
+
+        boolean dependsOnContext() {
+            return dependsOnContext;
         }
 
         private byte[] shown(EntityHead entity, CommandOutcome outcome) {
+            if (outcome instanceof NotServing
+                    || outcome instanceof OutcomeUnknown
+                    || outcome instanceof Rejection rejection && rejection.code() == Rejection.Code.UNIMPLEMENTED)
+                hasMissedAny = true;
+            if (outcome instanceof CommandOutcome.Completed completed && completed.dependsOnContext())
+                dependsOnContext = true;
             return outcome.fold(
                     completed -> answers.listed(entity.id(), completed, query),
                     rejection -> rejection.code() == Rejection.Code.DELETED

@@ -5,9 +5,9 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.http.admission.Admission;
 import dev.parvi.http.streams.EntityHistory;
-import dev.parvi.http.streams.EntityQuery;
 import dev.parvi.http.streams.EventStreams;
 import dev.parvi.http.streams.HistoryGap;
 import dev.parvi.http.streams.HistoryQuery;
@@ -17,8 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers requests for histories, outcomes and lists from the store. Entities are called only for streams that start with a snapshot, and for
@@ -30,7 +35,9 @@ final class Lookups {
     private final EntityHistory history;
     private final EventStreams streams;
     private final EntityCalls calls;
-    private final ListReplies listReplies;
+    private final ListReads lists;
+    private final LiveStreams live;
+    private final GuardedHistories guarded;
     private final HttpSettings settings;
     private final Answers answers;
     private final AdmissionFilter admissionFilter;
@@ -40,7 +47,9 @@ final class Lookups {
             EntityHistory history,
             EventStreams streams,
             EntityCalls calls,
-            ListReplies listReplies,
+            ListReads lists,
+            LiveStreams live,
+            GuardedHistories guarded,
             HttpSettings settings,
             Answers answers,
             AdmissionFilter admissionFilter,
@@ -48,7 +57,9 @@ final class Lookups {
         this.history = history;
         this.streams = streams;
         this.calls = calls;
-        this.listReplies = listReplies;
+        this.lists = lists;
+        this.live = live;
+        this.guarded = guarded;
         this.settings = settings;
         this.answers = answers;
         this.admissionFilter = admissionFilter;
@@ -58,13 +69,17 @@ final class Lookups {
     /** Responds to a request. Throws a {@link Refusal} if the request is invalid. */
     CompletableFuture<HttpResponse> read(HttpRequest request, LookupRequest lookup, PendingAnswer answer) {
         Allow.requireRead(request, lookup.kind().description());
-        callers.requireAccess(lookup.access(), lookup.id(), null, answer);
+        if (lookup.kind().isList()) return list(request, lookup, answer);
+        var guard = callers.guard(lookup.access(), lookup.id(), null, answer);
         var head = RequestHead.of(request, settings);
-        return switch (lookup.kind()) {
-            case EVENTS -> events(request, lookup, head, answer);
-            case OUTCOME -> lookUp(head, answer, () -> outcome(request, lookup));
-            case ENTITIES -> list(request, lookup, head, answer);
-        };
+        return lookup.kind() == LookupKind.EVENTS
+                ? events(request, lookup, guard, head, answer)
+                : lookUp(head, answer, () -> guarded.after(outcome(request, lookup), lookup.type(), guard));
+    }
+
+    CompletableFuture<HttpResponse> live(HttpRequest request, PendingAnswer answer) {
+        admissionFilter.requireCapacity();
+        return live.open(request, answer);
     }
 
     private CompletableFuture<HttpResponse> lookUp(
@@ -73,7 +88,7 @@ final class Lookups {
                 .enter(Admission.Work.UNTIMED, answer, head.timeout())
                 .thenCompose(permit -> read.get()
                         .orTimeout(head.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                        .exceptionally(this::failed));
+                        .exceptionally(Lookups::failed));
     }
 
     /** Ends all streams. Their clients reconnect to other nodes. */
@@ -83,20 +98,34 @@ final class Lookups {
 
     /** Returns events as a page or as an open stream. */
     private CompletableFuture<HttpResponse> events(
-            HttpRequest request, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
+            HttpRequest request,
+            LookupRequest lookup,
+            @Nullable StateGuard guard,
+            RequestHead head,
+            PendingAnswer answer) {
         var query = parameters(
                 () -> HistoryQuery.of(lookup.type(), lookup.id(), RequestHead.queryOf(request), head.lastEventId()));
         if (query.beginsWithSnapshot()) requireSnapshot(lookup, head);
         var isStream = head.wantsEventStream() && request.method().value().equals("GET");
-        if (!isStream) return lookUp(head, answer, () -> streams.page(query).thenApply(Answers::events));
-        if (query.beginsWithSnapshot()) return beginWithSnapshot(request, query, lookup, head, answer);
-        return lookUp(head, answer, () -> begin(request, query, answer));
-    }
-
-    private CompletableFuture<HttpResponse> begin(HttpRequest request, HistoryQuery query, PendingAnswer answer) {
-        if (!streams.hasCapacity()) return CompletableFuture.failedFuture(TOO_MANY_STREAMS);
-        return streams.check(query)
-                .thenApply(ready -> Answers.stream(callers.whileSignedIn(request, answer, streams.follow(query))));
+        if (!isStream)
+            return lookUp(
+                    head,
+                    answer,
+                    () -> guarded.after(streams.page(query), query.type(), guard)
+                            .thenApply(Answers::events));
+        UnaryOperator<Source<ByteString, NotUsed>> permitted =
+                frames -> callers.whileSignedIn(request, answer, guarded.whilePermitted(frames, query.type(), guard));
+        if (query.beginsWithSnapshot())
+            return guarded.after(Futures.done(), query.type(), guard)
+                    .thenCompose(done -> beginWithSnapshot(query, lookup, head, answer, permitted))
+                    .exceptionallyCompose(failure -> Failures.cause(failure) instanceof NotServing later
+                            ? CompletableFuture.completedFuture(Answers.notServing(later, ""))
+                            : CompletableFuture.failedFuture(failure));
+        return lookUp(head, answer, () -> {
+            if (!streams.hasCapacity()) return CompletableFuture.failedFuture(TOO_MANY_STREAMS);
+            return guarded.after(streams.check(query), query.type(), guard)
+                    .thenApply(ready -> Answers.stream(permitted.apply(streams.follow(query))));
+        });
     }
 
     private static void requireSnapshot(LookupRequest lookup, RequestHead head) {
@@ -117,14 +146,18 @@ final class Lookups {
      * late that is.
      */
     private CompletableFuture<HttpResponse> beginWithSnapshot(
-            HttpRequest request, HistoryQuery query, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
+            HistoryQuery query,
+            LookupRequest lookup,
+            RequestHead head,
+            PendingAnswer answer,
+            UnaryOperator<Source<ByteString, NotUsed>> permitted) {
         if (!streams.hasCapacity()) return CompletableFuture.completedFuture(Answers.notServing(TOO_MANY_STREAMS, ""));
         var whole = Objects.requireNonNull(lookup.routes().whole());
         var target = Target.ofWhole(lookup.id(), whole, lookup.routes().allow());
         return calls.query(target, HistoryQuery.SNAPSHOT, head, answer, reply -> {
             if (streams.hasCapacity())
-                return Answers.stream(callers.whileSignedIn(
-                        request, answer, streams.follow(query, reply.revision(), answers.json(reply, target.route()))));
+                return Answers.stream(
+                        permitted.apply(streams.follow(query, reply.revision(), answers.json(reply, target.route()))));
             answer.setCountedAs(ProblemKind.NOT_SERVING.code());
             return Answers.notServing(TOO_MANY_STREAMS, "");
         });
@@ -139,24 +172,19 @@ final class Lookups {
                         .orElseGet(() -> Answers.unknownKey(lookup.key())));
     }
 
-    private CompletableFuture<HttpResponse> list(
-            HttpRequest request, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
-        var query = parameters(() -> EntityQuery.of(lookup.type(), RequestHead.queryOf(request)));
-        if (query.with().isEmpty())
-            return lookUp(head, answer, () -> list(lookup, query).thenApply(Answers::list));
-        var replies = listReplies.of(lookup.routes().query(query.with(), EntityQuery.WITH), head, answer);
-        return lookUp(head, answer, () -> list(lookup, query).thenCompose(replies::addTo));
+    private CompletableFuture<HttpResponse> list(HttpRequest request, LookupRequest lookup, PendingAnswer answer) {
+        var head = RequestHead.of(request, settings);
+        if (head.wantsEventStream() && request.method().value().equals("GET"))
+            return CompletableFuture.completedFuture(live.follow(request, lookup, head, answer));
+        var prepared = lists.prepare(request, lookup, head, answer);
+        return lookUp(
+                head,
+                answer,
+                () -> prepared.read(ListReads.UNSHARED)
+                        .thenApply(shown -> Answers.events(shown.json().toArray())));
     }
 
-    private CompletableFuture<EntityHistory.Listed> list(LookupRequest lookup, EntityQuery query) {
-        var max = Math.min(query.limit(), settings.streams().pageMax());
-        var plan = query.plan();
-        return plan == null
-                ? history.entities(lookup.type(), query.prefix(), query.cursor(), max)
-                : history.list(lookup.type(), plan, query.cursor(), max);
-    }
-
-    private static <T> T parameters(Supplier<T> read) {
+    static <T> T parameters(Supplier<T> read) {
         try {
             return read.get();
         } catch (Rejection invalid) {
@@ -164,31 +192,41 @@ final class Lookups {
         }
     }
 
-    private HttpResponse failed(Throwable failure) {
+    private static HttpResponse failed(Throwable failure) {
+        return Answers.problem(problemOf(failure));
+    }
+
+    /** Returns the problem for a failure of {@link EntityHistory}. */
+    static HttpProblem problemOf(Throwable failure) {
         var cause = Failures.cause(failure);
+        if (cause instanceof Refusal refusal) return refusal.problem();
         if (cause instanceof HistoryGap gap)
-            return Answers.problem(HttpProblem.of(ProblemKind.EVENTS_REMOVED, String.valueOf(gap.getMessage())));
-        if (cause instanceof Rejection expired && expired.code() == Rejection.Code.KEY_EXPIRED)
-            return Answers.rejected(expired, "");
-        if (cause instanceof Rejection invalid)
-            return Answers.problem(
-                    HttpProblem.ofField(ProblemKind.INVALID_PARAMETER, invalid.field(), invalid.message()));
-        if (cause instanceof NotServing notServing) return Answers.notServing(notServing, "");
+            return HttpProblem.of(ProblemKind.EVENTS_REMOVED, String.valueOf(gap.getMessage()));
+        if (cause instanceof Rejection rejection)
+            return rejection.code() == Rejection.Code.KEY_EXPIRED
+                    ? HttpProblem.of(rejection)
+                    : HttpProblem.ofField(ProblemKind.INVALID_PARAMETER, rejection.field(), rejection.message());
+        if (cause instanceof NotServing later) return HttpProblem.of(ProblemKind.NOT_SERVING, later.reason());
         return cause instanceof TimeoutException
-                ? Answers.notServing(new NotServing("the store was not read in time"), "")
-                : Answers.internal(failure);
+                ? HttpProblem.of(ProblemKind.NOT_SERVING, "the store was not read in time")
+                : Answers.internalProblem(failure);
     }
 
     /** The kinds of data that are read from the store, without an entity. */
     enum LookupKind {
         EVENTS("a history"),
         OUTCOME("an outcome"),
-        ENTITIES("the list of a type");
+        ENTITIES("the list of a type"),
+        TOTALS("the totals of a type");
 
         private final String description;
 
         LookupKind(String description) {
             this.description = description;
+        }
+
+        boolean isList() {
+            return this == ENTITIES || this == TOTALS;
         }
 
         String description() {

@@ -26,13 +26,16 @@ final class MinRevisionQuery implements EntityClient {
     public CompletableFuture<CommandOutcome> ask(EntityCommand query) {
         return history.available(query, minRevision, owner).thenApply(available -> {
             if (available.mayBeOutdated()) mayBeOutdated = true;
-            return available.outcome() instanceof CommandOutcome.Completed completed
-                            && completed.revision() < minRevision
-                    ? Rejection.of(
-                            Rejection.Code.REVISION_MISMATCH,
-                            "expected at least revision " + minRevision + ", the entity is at " + completed.revision())
-                    : available.outcome();
+            return atLeast(minRevision, available.outcome());
         });
+    }
+
+    static CommandOutcome atLeast(long minRevision, CommandOutcome outcome) {
+        return outcome instanceof CommandOutcome.Completed completed && completed.revision() < minRevision
+                ? Rejection.of(
+                        Rejection.Code.REVISION_MISMATCH,
+                        "expected at least revision " + minRevision + ", the entity is at " + completed.revision())
+                : outcome;
     }
 
     HttpResponse marked(HttpResponse response) {

@@ -29,6 +29,7 @@ final class PendingAnswer {
     private boolean isLast;
     private Principal caller = Principal.ANONYMOUS;
     private Consumer<String> audit = outcome -> {};
+    private @Nullable RpcProtocol protocol;
     private @Nullable Permit permit;
     private BodyReader.@Nullable Body body;
 
@@ -53,6 +54,11 @@ final class PendingAnswer {
 
     void setPrincipal(Principal principal) {
         caller = principal;
+    }
+
+    /** Sets the protocol into which the response is translated. */
+    void setProtocol(RpcProtocol ofCall) {
+        protocol = ofCall;
     }
 
     /** Closes the connection after the response. */
@@ -87,6 +93,7 @@ final class PendingAnswer {
 
     /** Sets the body that is released with the response. */
     void setBody(BodyReader.Body held) {
+        if (body != null) body.forget();
         body = held;
     }
 
@@ -111,7 +118,8 @@ final class PendingAnswer {
 
     private HttpResponse filtered(HttpResponse response) {
         try {
-            return filter.apply(request, isLast ? Answers.closing(response) : response);
+            var translated = protocol == null ? response : protocol.translate(response);
+            return filter.apply(request, isLast ? Answers.closing(translated) : translated);
         } catch (RuntimeException | Error failure) {
             outcome = ProblemKind.INTERNAL.code();
             return Answers.closing(Answers.internal(failure));

@@ -4,6 +4,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.http.admission.Client;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.apache.pekko.http.scaladsl.model.ErrorInfo;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
@@ -24,6 +25,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
     private final PageRequests pages;
     private final Lookups lookups;
     private final EntityCalls calls;
+    private final RpcCalls rpcs;
     private final BodyReader bodies;
     private final AdmissionFilter admissionFilter;
     private final Callers callers;
@@ -35,6 +37,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
             PageRequests pages,
             Lookups lookups,
             EntityCalls calls,
+            RpcCalls rpcs,
             BodyReader bodies,
             HttpSettings settings,
             AdmissionFilter admissionFilter,
@@ -43,6 +46,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
         this.pages = pages;
         this.lookups = lookups;
         this.calls = calls;
+        this.rpcs = rpcs;
         this.bodies = bodies;
         this.admissionFilter = admissionFilter;
         this.callers = callers;
@@ -54,8 +58,32 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
     public Future<HttpResponse> apply(HttpRequest request, Client client) {
         if (!RequestHead.isAscii(request)) return Future$.MODULE$.failed(NOT_ASCII);
         var answer = new PendingAnswer(request, client, responses);
+        return give(
+                request,
+                answer,
+                begun -> rpcs.serves(request) ? call(request, false, answer) : respond(request, answer));
+    }
+
+    /** Serves a request on the port for gRPC, which has no other paths. */
+    Future<HttpResponse> applyHttp2(HttpRequest request, Client client) {
+        var answer = new PendingAnswer(request, client, responses);
+        return give(request, answer, begun -> call(request, true, answer));
+    }
+
+    private CompletableFuture<HttpResponse> call(HttpRequest request, boolean hasTrailers, PendingAnswer answer) {
+        var protocol = RpcProtocol.of(request);
+        answer.setProtocol(protocol);
+        callers.recognize(request, answer);
+        admissionFilter.requireRate(request, answer);
+        RequestPath.requireNoDotSegments(RequestHead.rawTarget(request));
+        cors.requireKnownPage(request);
+        return rpcs.respond(request, protocol, hasTrailers, answer);
+    }
+
+    private Future<HttpResponse> give(
+            HttpRequest request, PendingAnswer answer, Function<HttpRequest, CompletableFuture<HttpResponse>> steps) {
         CompletableFuture.completedFuture(request)
-                .thenCompose(begun -> respond(request, answer))
+                .thenCompose(steps)
                 .exceptionallyCompose(failure -> problem(request, answer, Failures.cause(failure)))
                 .whenComplete((response, failure) -> {
                     if (failure != null) answer.setCountedAs(ProblemKind.INTERNAL.code());
@@ -76,10 +104,12 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
         if (destination instanceof Target target)
             answer.setMetrics(target.route().metrics());
 
-        return callers.signIn(request, destination, answer)
-                .thenCompose(signedIn -> destination instanceof Target target
-                        ? calls.call(request, target, answer)
-                        : lookups.read(request, (Lookups.LookupRequest) destination, answer));
+        return callers.signIn(request, destination, answer).thenCompose(signedIn -> {
+            if (destination instanceof Target target) return calls.call(request, target, answer);
+            return destination instanceof Lookups.LookupRequest lookup
+                    ? lookups.read(request, lookup, answer)
+                    : lookups.live(request, answer);
+        });
     }
 
     private CompletableFuture<HttpResponse> problem(HttpRequest request, PendingAnswer answer, Throwable failure) {
@@ -91,9 +121,13 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
     /** Discards an unread body before the response, so that the next request on the connection can be read. */
     private CompletableFuture<HttpResponse> withoutBody(
             HttpRequest request, PendingAnswer answer, HttpResponse response) {
-        return answer.hasBody() || request.entity().isStrict() || RequestHead.expectsContinue(request)
+        if (answer.hasBody() || request.entity().isStrict() || RequestHead.expectsContinue(request))
+            return CompletableFuture.completedFuture(response);
+        var discarded = bodies.discard(request.entity());
+        // A client of HTTP/2 may wait for the response before it ends its request.
+        return request.protocol().value().equals("HTTP/2.0")
                 ? CompletableFuture.completedFuture(response)
-                : bodies.discard(request.entity()).thenApply(done -> response);
+                : discarded.thenApply(done -> response);
     }
 
     /**
@@ -101,6 +135,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
      */
     void closeConnections() {
         responses.closeConnections();
+        rpcs.onLeaving();
         lookups.endStreams();
     }
 }

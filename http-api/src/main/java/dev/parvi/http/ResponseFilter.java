@@ -55,7 +55,6 @@ final class ResponseFilter {
      */
     private static boolean isToBeStreamed(HttpRequest request, HttpResponse response) {
         return request.method().value().equals("GET")
-                && request.uri().path().toString().endsWith("/events")
                 && RequestHead.single(request, "accept").equalsIgnoreCase("text/event-stream")
                 && response.getHeader("Retry-After").isPresent();
     }

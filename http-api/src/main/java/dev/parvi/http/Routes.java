@@ -14,6 +14,7 @@ import dev.parvi.protobuf.ReservedPaths;
 import dev.parvi.transcoding.BadPath;
 import dev.parvi.transcoding.PathTemplate;
 import dev.parvi.transcoding.PathTree;
+import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +55,10 @@ final class Routes {
         }
         hasChosen = types.values().stream().anyMatch(type -> !type.chosen().isEmpty());
         for (var page : List.of("/docs/**", "/openapi.json")) addStandard(Allow.READ, page, (request, found) -> null);
+        addStandard(Allow.QUERY, LiveStreams.PATH, (request, found) -> LiveStreams.REQUEST);
+        addStandard(Allow.NOTHING, "/_totals/*", (request, found) -> {
+            throw unknownType(request.uri().path().tail().tail());
+        });
         types.values().forEach(this::addPathsOf);
         types.values().forEach(type -> type.chosen().forEach(this::addChosen));
     }
@@ -61,6 +66,8 @@ final class Routes {
     private void addPathsOf(TypeRoutes type) {
         var path = "/" + type.type().name();
         addStandard(Allow.READ, path, (request, found) -> new LookupRequest(LookupKind.ENTITIES, type, "", ""));
+        addStandard(
+                Allow.READ, "/_totals" + path, (request, found) -> new LookupRequest(LookupKind.TOTALS, type, "", ""));
         // Also accepts the methods of /{type}/{id}, so that a DELETE of this path does not delete an entity named
         // "events".
         addStandard(
@@ -183,6 +190,10 @@ final class Routes {
         return routes.values().stream().anyMatch(Route::isChosen) ? Allow.of(routes.keySet()) : null;
     }
 
+    Collection<TypeRoutes> types() {
+        return types.values();
+    }
+
     /** Returns the methods that at least one path allows. */
     Allow anything() {
         return Allow.ANYTHING.or(Allow.of(tree.methods()));
@@ -196,7 +207,7 @@ final class Routes {
     }
 
     /** The destination of a request. */
-    sealed interface Destination permits Target, LookupRequest {
+    sealed interface Destination permits Target, LookupRequest, OtherRequest {
         /** Returns the allowed methods of the path. */
         Allow allow();
 
@@ -211,6 +222,24 @@ final class Routes {
 
         /** Returns the rule that decides who may send the request. */
         AccessRule access();
+    }
+
+    /** A request that is about no single type. */
+    record OtherRequest(String action, AccessRule access) implements Destination {
+        @Override
+        public Allow allow() {
+            return Allow.QUERY;
+        }
+
+        @Override
+        public boolean isChange() {
+            return false;
+        }
+
+        @Override
+        public String entity() {
+            return "";
+        }
     }
 
     private interface Resolver {

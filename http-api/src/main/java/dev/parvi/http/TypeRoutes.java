@@ -115,7 +115,7 @@ record TypeRoutes(
         return query;
     }
 
-    private Stream<MethodRoute> routes() {
+    Stream<MethodRoute> routes() {
         return Stream.concat(methods.values().stream(), chosen.stream().map(ChosenPath::route));
     }
 

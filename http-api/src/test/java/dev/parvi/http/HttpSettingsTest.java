@@ -28,6 +28,7 @@ class HttpSettingsTest {
                 .isEqualTo(new HttpSettings(
                         "127.0.0.1",
                         8080,
+                        HttpSettings.OFF,
                         TlsSettings.NONE,
                         new HttpSettings.Limits(1 << 20, 64, 1_000, 512, 256, 8192, 8192, 64),
                         new HttpSettings.Waiting(
@@ -78,10 +79,11 @@ class HttpSettingsTest {
                         + " streams { streams-max = 17, heartbeat = 180ms, poll = 19ms, page-max = 20 },"
                         + " principal-header = X-Auth-User, proxies = [10.0.0.0/8], proxies-header = Forwarded,"
                         + " cors { allowed-origins = [\"https://a.example\", \"http://b:81\"], max-age = 21s },"
-                        + " gzip-bytes-min = 22, echo-route = on }"))
+                        + " gzip-bytes-min = 22, grpc-port = 23, echo-route = on }"))
                 .isEqualTo(new HttpSettings(
                         "h",
                         1,
+                        23,
                         TlsSettings.NONE,
                         new HttpSettings.Limits(2, 3, 9, 4, 50, 60, 700, 80),
                         new HttpSettings.Waiting(

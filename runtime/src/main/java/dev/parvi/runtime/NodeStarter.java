@@ -84,6 +84,7 @@ final class NodeStarter {
     private Node start(UserCode userCode, @Nullable Consumer<BooleanSupplier> onStandby) {
         var http = all.http();
         if (hosting.servesClients()) Ports.requireFree(http.host(), http.port(), "parvi.http");
+        if (hosting.servesClients() && http.grpcPort() > 0) Ports.requireFreeForGrpc(http.host(), http.grpcPort());
         Ports.requireFree(settings.host(), settings.port(), "parvi.node");
         var backup = NodeBackup.of(all.backup(), config);
         backup.ifPresent(opened -> termination.thenRun(opened::close));

@@ -11,6 +11,7 @@ import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.health.Probe;
+import dev.parvi.runtime.outputs.Webhooks;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +22,7 @@ import java.util.List;
  */
 record ServedCode(List<Entity<?, ?>> entities, Connectors connectors, List<EventConsumer<?>> consumers) {
     static ServedCode of(UserCode code, Config config, HttpSettings http) {
-        var connectors = Connectors.of(config, http, code);
+        var connectors = Connectors.of(config, http, code, new Webhooks());
         return new ServedCode(
                 code.entities(), connectors, NodeSettings.reading(() -> connectors.with(code.consumers())));
     }

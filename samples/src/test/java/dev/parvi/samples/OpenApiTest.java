@@ -87,7 +87,7 @@ class OpenApiTest {
     @Test
     void every_method_of_every_type_is_there() {
         assertThat(DOCUMENT.path("paths").propertyStream().map(path -> path.getKey()))
-                .hasSize(39)
+                .hasSize(41)
                 .contains(
                         "/driver",
                         "/driver/{id}",

@@ -32,6 +32,7 @@ public final class EntityScenario<S extends Message, E extends Message> {
     private final String id;
     private Instant now = START;
     private String principal = "";
+    private List<String> roles = List.of();
     private String key = "";
     private long expectedRevision = EntityCommand.ANY_REVISION;
     private @Nullable CommandOutcome outcome;
@@ -75,7 +76,13 @@ public final class EntityScenario<S extends Message, E extends Message> {
 
     /** Sets the principal of the following commands. */
     public EntityScenario<S, E> as(String caller) {
+        return as(caller, new String[0]);
+    }
+
+    /** Sets the principal of the following commands, with roles. */
+    public EntityScenario<S, E> as(String caller, String... ofCaller) {
         principal = caller;
+        roles = List.of(ofCaller);
         return this;
     }
 
@@ -112,7 +119,7 @@ public final class EntityScenario<S extends Message, E extends Message> {
     private EntityScenario<S, E> send(EntityType.Method method, Message request) {
         var command = new EntityCommand(
                 type, id, method, request, key, false, expectedRevision, now.plus(TIMEOUT), principal, "");
-        var decided = history.decide(command, now);
+        var decided = history.decide(command.withRoles(roles), now);
         outcome = decided.outcome();
         events = decided.events();
         key = "";

@@ -30,6 +30,7 @@ public final class CommandEnvelopes {
                 .setDeadlineMillis(command.deadline().toEpochMilli())
                 .setPrincipal(command.principal())
                 .setTrace(command.trace())
+                .addAllRoles(command.roles())
                 .setKeyMillis(command.keyTime().toEpochMilli())
                 .setNotBeforeMillis(command.notBefore().toEpochMilli());
         if (command.expectedRevision() != EntityCommand.ANY_REVISION)
@@ -109,7 +110,8 @@ public final class CommandEnvelopes {
                     envelope.hasOrigin()
                             ? new Origin(envelope.getOrigin())
                             : Origin.ofEarlierRelease(envelope.getIdempotencyKey()),
-                    Instant.ofEpochMilli(envelope.getKeyMillis()));
+                    Instant.ofEpochMilli(envelope.getKeyMillis()),
+                    envelope.getRolesList());
         } catch (InvalidProtocolBufferException damaged) {
             throw unreadable("the request is not a "
                     + method.request().getDescriptorForType().getFullName());

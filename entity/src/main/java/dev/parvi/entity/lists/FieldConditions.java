@@ -1,6 +1,7 @@
 package dev.parvi.entity.lists;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Rejection;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Rejection}s that name the invalid parameter.
  */
 public final class FieldConditions {
+    private static final Set<JavaType> NUMBERS = Set.of(JavaType.INT, JavaType.LONG, JavaType.FLOAT, JavaType.DOUBLE);
+
     private final EntityType<?, ?> type;
     private final Map<Condition, List<Object>> values = new LinkedHashMap<>();
     /** The names of parameters as they were sent, by the JSON names of their fields. */
@@ -70,12 +74,36 @@ public final class FieldConditions {
 
     /** Returns the plan for the list, or null if there are neither conditions nor an order. */
     public @Nullable ListPlan toPlan() {
-        if (values.isEmpty() && order == null) return null;
-        var filters = values.entrySet().stream()
+        return values.isEmpty() && order == null ? null : plan(List.of());
+    }
+
+    public List<ListFilter> filters() {
+        return values.entrySet().stream()
                 .map(entry -> new ListFilter(entry.getKey().field, entry.getKey().operator, entry.getValue()))
                 .toList();
+    }
+
+    /**
+     * Returns the plan for totals over the list.
+     *
+     * @param groupBy the name of a field, or an empty string
+     */
+    public TotalsPlan toTotals(List<String> sums, String groupBy) {
+        var summed = sums.stream().map(name -> field("sum", name)).distinct().toList();
+        for (var field : summed) {
+            if (field.isRepeated() || !NUMBERS.contains(field.last().getJavaType()))
+                throw invalid("sum", "the field " + field.jsonName() + " is not a single number");
+            parameters.putIfAbsent(field.jsonName(), "sum");
+        }
+        var group = groupBy.isEmpty() ? null : field("groupBy", groupBy);
+        if (group != null) parameters.putIfAbsent(group.jsonName(), "groupBy");
+        return new TotalsPlan(
+                plan(Stream.concat(Stream.ofNullable(group), summed.stream()).toList()), summed, group);
+    }
+
+    private ListPlan plan(List<ListIndex.Field> contained) {
         try {
-            return ListPlan.of(type, filters, order, isDescending);
+            return ListPlan.of(type, filters(), order, isDescending, contained);
         } catch (Rejection rejection) {
             throw invalid(parameters.getOrDefault(rejection.field(), rejection.field()), rejection.message());
         }

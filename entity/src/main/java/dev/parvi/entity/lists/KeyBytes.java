@@ -28,12 +28,12 @@ final class KeyBytes {
     /** The length up to which texts are in the right order, and up to which a prefix can be found. */
     static final int TEXT_BYTES_MAX = 400;
 
-    private static final int MISSING = 0;
+    static final int MISSING = 0;
     private static final int PRESENT = 1;
     private static final int END = 0;
-    private static final int ESCAPED_ZERO = 0xFF;
-    private static final int HASH = 0xFE;
-    private static final int HASH_BYTES = 16;
+    static final int ESCAPED_ZERO = 0xFF;
+    static final int HASH = 0xFE;
+    static final int HASH_BYTES = 16;
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
@@ -99,12 +99,18 @@ final class KeyBytes {
     }
 
     private void addInteger(FieldDescriptor field, long value) {
-        switch (field.getType()) {
-            case UINT32, FIXED32 -> addSigned(value & 0xFFFF_FFFFL);
-            // The highest bit is not a sign.
-            case UINT64, FIXED64 -> addLong(value);
-            default -> addSigned(value);
-        }
+        var type = field.getType();
+        if (hasNoSign(field)) addLong(value);
+        else
+            addSigned(
+                    type == FieldDescriptor.Type.UINT32 || type == FieldDescriptor.Type.FIXED32
+                            ? value & 0xFFFF_FFFFL
+                            : value);
+    }
+
+    /** Returns whether the highest of the 64 bits is not a sign. */
+    static boolean hasNoSign(FieldDescriptor field) {
+        return field.getType() == FieldDescriptor.Type.UINT64 || field.getType() == FieldDescriptor.Type.FIXED64;
     }
 
     private void addSigned(long value) {

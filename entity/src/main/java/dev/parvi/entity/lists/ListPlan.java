@@ -44,6 +44,16 @@ public record ListPlan(ListIndex index, List<ListRange> ranges, boolean isDescen
     public static ListPlan of(
             EntityType<?, ?> type, List<ListFilter> filters, ListIndex.@Nullable Field orderBy, boolean isDescending) {
         if (filters.isEmpty() && orderBy == null) throw new IllegalArgumentException("neither a filter nor an order");
+        return of(type, filters, orderBy, isDescending, List.of());
+    }
+
+    /** Like {@link #of}, for an index that also contains these fields. Without filters, it is the whole index. */
+    static ListPlan of(
+            EntityType<?, ?> type,
+            List<ListFilter> filters,
+            ListIndex.@Nullable Field orderBy,
+            boolean isDescending,
+            List<ListIndex.Field> contained) {
         var equal = new LinkedHashMap<ListIndex.Field, ListFilter>();
         var bounds = new ArrayList<ListFilter>();
         for (var filter : filters) {
@@ -66,7 +76,7 @@ public record ListPlan(ListIndex index, List<ListRange> ranges, boolean isDescen
         }
         if (sorted != null && sorted.isRepeated())
             throw invalid(sorted, "is repeated, and has therefore no order and no range");
-        var index = find(type, equal, sorted);
+        var index = find(type, equal, sorted, contained);
         var ranges = new ArrayList<ListRange>();
         for (var prefix : prefixes(index, equal))
             if (several == null) ranges.add(range(prefix, bounds));
@@ -92,26 +102,41 @@ public record ListPlan(ListIndex index, List<ListRange> ranges, boolean isDescen
     }
 
     private static ListIndex find(
-            EntityType<?, ?> type, Map<ListIndex.Field, ListFilter> equal, ListIndex.@Nullable Field sorted) {
+            EntityType<?, ?> type,
+            Map<ListIndex.Field, ListFilter> equal,
+            ListIndex.@Nullable Field sorted,
+            List<ListIndex.Field> contained) {
         return type.indexes().stream()
-                .filter(index -> isSuitable(index.fields(), equal, sorted))
+                .filter(index ->
+                        index.fields().containsAll(contained) && isSuitable(index.fields(), equal, sorted, contained))
                 .findFirst()
-                .orElseThrow(() -> missing(type, equal, sorted));
+                .orElseThrow(() -> missing(type, equal, sorted, contained));
     }
 
     private static boolean isSuitable(
-            List<ListIndex.Field> fields, Map<ListIndex.Field, ListFilter> equal, ListIndex.@Nullable Field sorted) {
+            List<ListIndex.Field> fields,
+            Map<ListIndex.Field, ListFilter> equal,
+            ListIndex.@Nullable Field sorted,
+            List<ListIndex.Field> contained) {
         if (fields.size() < equal.size() + (sorted == null ? 0 : 1)) return false;
         if (!equal.keySet().containsAll(fields.subList(0, equal.size()))) return false;
         if (sorted != null && !fields.get(equal.size()).equals(sorted)) return false;
         // An entity has no entry, or several, for a repeated field that the list does not mention.
-        return fields.stream().skip(equal.size()).noneMatch(ListIndex.Field::isRepeated);
+        return fields.stream().skip(equal.size()).noneMatch(field -> field.isRepeated() && !contained.contains(field));
     }
 
     private static Rejection missing(
-            EntityType<?, ?> type, Map<ListIndex.Field, ListFilter> equal, ListIndex.@Nullable Field sorted) {
-        var fields = Stream.concat(equal.keySet().stream(), Optional.ofNullable(sorted).stream())
+            EntityType<?, ?> type,
+            Map<ListIndex.Field, ListFilter> equal,
+            ListIndex.@Nullable Field sorted,
+            List<ListIndex.Field> contained) {
+        var fields = Stream.of(equal.keySet().stream(), Optional.ofNullable(sorted).stream(), contained.stream())
+                .flatMap(each -> each)
+                .distinct()
                 .toList();
+        if (fields.isEmpty())
+            return FieldConditions.invalid(
+                    "groupBy", type + " has no index without a repeated field, so its entities cannot be counted");
         var line = fields.stream().map(ListIndex.Field::name).collect(Collectors.joining(", "));
         var state = type.initialState().getDescriptorForType();
         try {

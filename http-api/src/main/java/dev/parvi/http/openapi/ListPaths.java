@@ -44,6 +44,103 @@ final class ListPaths {
                     "x-parvi-indexes",
                     type.indexes().stream().map(ListPaths::jsonNames).toList());
         paths.put("/" + type.name(), new JsonObject().put("get", operation));
+        if (!type.indexes().isEmpty()) paths.put("/_totals/" + type.name(), new JsonObject().put("get", totals(type)));
+    }
+
+    private JsonObject totals(EntityType<?, ?> type) {
+        var all = new ArrayList<JsonObject>();
+        fieldsOf(type).forEach(field -> addConditions(field, all));
+        all.add(parameters.query("sum", "The numeric fields that are added, with commas.", "string"));
+        all.add(choice(
+                "groupBy",
+                "The field whose values get totals of their own.",
+                fieldsOf(type).stream().map(ListIndex.Field::jsonName).toList()));
+        all.add(parameters.ofTimeout());
+        var totals = components.schema(
+                "parvi.Totals",
+                () -> total(
+                        "groups",
+                        new JsonObject()
+                                .put("type", ARRAY)
+                                .put("items", total("value", OutcomePaths.text("Missing if the field is not set.")))));
+        return OutcomePaths.operation(type, "_totals", "Totals of the type")
+                .put(
+                        "description",
+                        "Counts and adds the entities of a list. One index must have all fields of the request.")
+                .put("parameters", all)
+                .put(
+                        "responses",
+                        responses.with(
+                                OutcomePaths.response("The exact totals.", totals)
+                                        .put("headers", responses.ofLookup()),
+                                Call.HISTORY));
+    }
+
+    private static JsonObject total(String name, JsonObject schema) {
+        var sums = new JsonObject()
+                .put("type", "object")
+                .put("additionalProperties", OutcomePaths.text("A decimal number."));
+        return new JsonObject()
+                .put("type", "object")
+                .put(
+                        "properties",
+                        new JsonObject()
+                                .put("count", new JsonObject().put("type", "integer"))
+                                .put("sum", sums)
+                                .put(name, schema))
+                .put("required", List.of("count"));
+    }
+
+    private static List<ListIndex.Field> fieldsOf(EntityType<?, ?> type) {
+        return type.indexes().stream()
+                .flatMap(index -> index.fields().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Adds the path of live values. It has no other form than a stream, so that generators write a function for one. */
+    void addLive(JsonObject paths) {
+        var watch = parameter(
+                        "watch",
+                        "The paths of queries, lists or totals, with their parameters.",
+                        new JsonObject().put("type", ARRAY).put("items", new JsonObject().put("type", "string")))
+                .put("required", true);
+        var update = components.schema(
+                "parvi.LiveUpdate",
+                () -> new JsonObject()
+                        .put("type", "object")
+                        .put(
+                                "properties",
+                                new JsonObject()
+                                        .put("watch", OutcomePaths.text("The path, as it was sent."))
+                                        .put(
+                                                "revision",
+                                                OutcomePaths.text("That of the entity.")
+                                                        .put("pattern", OutcomePaths.NUMBER))
+                                        .put(
+                                                "value",
+                                                new JsonObject()
+                                                        .put("description", "What a request for the path gets."))
+                                        .put(
+                                                "problem",
+                                                responses.problem().put("description", "Why there is no `value`.")))
+                        .put("required", List.of("watch")));
+        var stream = new JsonObject()
+                .put("description", "Server-sent events with this JSON as `data`.")
+                .put("content", new JsonObject().put("text/event-stream", new JsonObject().put("schema", update)));
+        paths.put(
+                "/_live",
+                new JsonObject()
+                        .put(
+                                "get",
+                                new JsonObject()
+                                        .put("operationId", "_live")
+                                        .put("summary", "Live values")
+                                        .put(
+                                                "description",
+                                                "The current value of each path, and then each new one. Connect again when the stream ends.")
+                                        .put("parameters", List.of(watch))
+                                        .put("responses", responses.with(stream, Call.HISTORY))));
     }
 
     private static String jsonNames(ListIndex index) {
@@ -65,10 +162,7 @@ final class ListPaths {
     private List<JsonObject> parameters(EntityType<?, ?> type) {
         var all = new ArrayList<JsonObject>();
         all.add(parameters.query("prefix", "The prefix of the ids. Not together with conditions on fields.", "string"));
-        var fields = type.indexes().stream()
-                .flatMap(index -> index.fields().stream())
-                .distinct()
-                .toList();
+        var fields = fieldsOf(type);
         fields.forEach(field -> addConditions(field, all));
         var orders = fields.stream()
                 .filter(field -> !field.isRepeated())

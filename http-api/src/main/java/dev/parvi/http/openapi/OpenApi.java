@@ -67,6 +67,7 @@ public final class OpenApi {
         var paths = new JsonObject();
         types.forEach(type -> addPaths(type, paths));
         types.forEach(type -> addChosenPaths(type, paths));
+        if (!types.isEmpty()) lists.addLive(paths);
         var tags = types.stream().map(this::tag).toList();
         var shared = components.toJson();
         if (contract.isClosed())

@@ -47,6 +47,7 @@ final class Connection implements Client {
     private volatile Phase phase = Phase.HEAD;
     private volatile long sinceNanos;
     private volatile boolean hasReceivedAll;
+    private volatile boolean isMultiplexed;
     private final UnreadResponses unread;
     private int open;
 
@@ -89,8 +90,18 @@ final class Connection implements Client {
         if (newCloser != null && reason != null) newCloser.cut(reason);
     }
 
+    /** From now on, only {@link #setBusy} changes the phase, and responses are not sent in their order. */
+    void multiplex() {
+        isMultiplexed = true;
+    }
+
+    /** Says whether a stream is open, and renews the time. */
+    void setBusy(boolean isBusy) {
+        if (phase != Phase.LINGER) enterPhase(isBusy ? Phase.NODE : Phase.IDLE);
+    }
+
     void received() {
-        if (phase == Phase.IDLE) enterPhase(Phase.HEAD);
+        if (phase == Phase.IDLE && !isMultiplexed) enterPhase(Phase.HEAD);
     }
 
     void requested(boolean isWhole) {
@@ -111,7 +122,11 @@ final class Connection implements Client {
 
     /** The socket gets these bytes. Those that TLS adds make a response count as sent too early, so its rest is counted anew. */
     void sends(int bytes) {
-        if (phase == Phase.IDLE && unread.bytes() == 0) unread.add(bytes);
+        if (phase == Phase.IDLE && unread.bytes() == 0 && !isMultiplexed) unread.add(bytes);
+    }
+
+    void hasSent(int bytes) {
+        if (!isMultiplexed) unread.onSent(bytes);
     }
 
     /** The client has closed its sending half. */

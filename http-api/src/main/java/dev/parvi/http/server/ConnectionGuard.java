@@ -114,7 +114,7 @@ final class ConnectionGuard extends GraphStage<BidiShape<ByteString, ByteString,
         private final class ToClient extends AbstractOutHandler {
             @Override
             public void onPull() {
-                connection.unread().onSent(sendingBytes);
+                connection.hasSent(sendingBytes);
                 sendingBytes = 0;
                 if (isReadingDue) read();
                 if (!isClosed(answers)) pull(answers);

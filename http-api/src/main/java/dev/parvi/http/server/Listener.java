@@ -29,6 +29,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.stream.scaladsl.TLSPlacebo;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import scala.Option;
 import scala.concurrent.Future;
 import scala.runtime.AbstractFunction1;
@@ -38,8 +39,8 @@ import scala.runtime.AbstractFunction1;
  * client may be, and how connections end. Pekko's own binding stops accepting when {@code max-connections} silent connections are open, and
  * has no time limit for a request head.
  *
- * <p>HTTP/2 needs another protocol layer than Pekko HTTP 1.3: an invalid header closes the connection with all its streams, dot segments of
- * a path are resolved before Parvi could refuse them, and neither unread responses nor the parts of a request head have a limit.
+ * <p>HTTP/2 is only for the port of gRPC, whose clients generate their paths: in Pekko HTTP 1.3, an invalid path closes the connection with all its
+ * streams, and dot segments are resolved before Parvi could refuse them.
  */
 public final class Listener {
     private static final Duration SWEEP = Duration.ofMillis(200);
@@ -51,6 +52,7 @@ public final class Listener {
     private final BiFunction<HttpRequest, Client, Future<HttpResponse>> handler;
     private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> http;
     private final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> transport;
+    private final @Nullable Http2Layer http2;
     private final Materializer materializer;
     private final Counters counters = new Counters();
     private final ActorSystem system;
@@ -63,16 +65,18 @@ public final class Listener {
             ServerSettings http,
             TlsSettings tls,
             ConnectionSettings settings,
-            BiFunction<HttpRequest, Client, Future<HttpResponse>> handler)
+            BiFunction<HttpRequest, Client, Future<HttpResponse>> handler,
+            boolean isHttp2)
             throws IOException {
         this.system = system;
+        this.http2 = isHttp2 ? new Http2Layer(system, http, handler) : null;
         this.settings = settings;
         this.handler = handler;
         this.connections = new Connections(settings, counters);
         this.http = Http.apply(system)
                 .serverLayer(http, Option.empty(), system.log(), tls.folder().isPresent())
                 .asJava();
-        this.transport = transport(tls);
+        this.transport = transport(tls, isHttp2);
         this.materializer = SystemMaterializer.get(system).materializer();
         this.sockets = SocketServer.bind(system, address, http.backlog(), this::accept);
         this.sweeper = system.scheduler()
@@ -92,7 +96,19 @@ public final class Listener {
             ConnectionSettings settings,
             BiFunction<HttpRequest, Client, Future<HttpResponse>> handler)
             throws IOException {
-        return new Listener(system, address, http, tls, settings, handler);
+        return new Listener(system, address, http, tls, settings, handler, false);
+    }
+
+    /** Binds a port that has HTTP/2 only. */
+    public static Listener bindHttp2(
+            ActorSystem system,
+            InetSocketAddress address,
+            ServerSettings http,
+            TlsSettings tls,
+            ConnectionSettings settings,
+            BiFunction<HttpRequest, Client, Future<HttpResponse>> handler)
+            throws IOException {
+        return new Listener(system, address, http, tls, settings, handler, true);
     }
 
     /** Returns the address with the actual port. */
@@ -112,6 +128,7 @@ public final class Listener {
 
     /** Stops accepting connections. */
     public CompletableFuture<Void> unbind() {
+        if (http2 != null) http2.goAway();
         return sockets.unbind();
     }
 
@@ -144,10 +161,11 @@ public final class Listener {
                 },
                 in -> in);
         try {
-            answers(connection)
-                    .join(http.atop(counted).atop(transport).atop(guard).join(Flow.fromGraph(socket)))
-                    .addAttributes(SMALL_BUFFERS)
-                    .run(materializer);
+            var network = transport.atop(guard).join(Flow.fromGraph(socket));
+            var graph = http2 != null
+                    ? http2.serve(connection).join(network)
+                    : answers(connection).join(http.atop(counted).join(network));
+            graph.addAttributes(SMALL_BUFFERS).run(materializer);
         } catch (IllegalStateException stopping) {
             connections.leave(connection);
             socket.close();
@@ -177,10 +195,18 @@ public final class Listener {
     }
 
     @SuppressWarnings("unchecked")
-    private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> transport(TlsSettings tls) {
+    private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> transport(
+            TlsSettings tls, boolean isHttp2) {
         Object transport = tls.folder()
-                .map(folder -> (Object)
-                        TLS.create(() -> folder.serverEngine(tls.clientCertificates()), TLSClosing.eagerClose()))
+                .map(folder -> (Object) TLS.create(
+                        () -> {
+                            var engine = folder.serverEngine(tls.clientCertificates());
+                            if (isHttp2)
+                                engine.setHandshakeApplicationProtocolSelector(
+                                        (same, offered) -> offered.contains("h2") ? "h2" : null);
+                            return engine;
+                        },
+                        TLSClosing.eagerClose()))
                 // The server layer expects TLS messages, so plain data is wrapped.
                 .orElseGet(() -> TLSPlacebo.apply().asJava());
         return (BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed>) transport;

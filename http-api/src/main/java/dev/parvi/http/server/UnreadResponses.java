@@ -34,6 +34,16 @@ final class UnreadResponses {
         onChange.accept(size);
     }
 
+    /** A response of this size was sent or dropped, in any order. */
+    void remove(int size) {
+        synchronized (this) {
+            if (!sizes.remove(size)) return;
+            sinceNanos = System.nanoTime();
+            bytes -= size;
+        }
+        onChange.accept(-size);
+    }
+
     void onSent(int size) {
         int released = 0;
         synchronized (this) {

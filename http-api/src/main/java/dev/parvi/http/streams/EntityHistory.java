@@ -7,7 +7,9 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.lists.IndexTotals;
 import dev.parvi.entity.lists.ListPlan;
+import dev.parvi.entity.lists.TotalsPlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -65,6 +67,11 @@ public interface EntityHistory {
      * @param cursor empty for the start, then {@link Listed#next}. An invalid cursor causes a {@link Rejection} of the field {@code cursor}
      */
     CompletableFuture<Listed> list(EntityType<?, ?> type, ListPlan plan, String cursor, int max);
+
+    /** Returns the totals of a plan. Fails like {@link #list}, and with a {@link Rejection} if they are too large. */
+    default CompletableFuture<IndexTotals> totals(EntityType<?, ?> type, TotalsPlan plan) {
+        return CompletableFuture.failedFuture(Rejection.of(Rejection.Code.UNIMPLEMENTED, "this history has no totals"));
+    }
 
     /**
      * Answers a query without waiting for the owner of the entity to be certain or available: from the memory of this node if that has this

@@ -4,10 +4,12 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.lists.FieldConditions;
+import dev.parvi.entity.lists.ListFilter;
 import dev.parvi.entity.lists.ListPlan;
 import dev.parvi.http.json.Codecs;
 import dev.parvi.http.json.UnreadableMessage;
 import dev.parvi.protobuf.schema.ListIndex;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param prefix the prefix of the ids; empty for all entities
  * @param plan the entities that match the conditions on fields, in the requested order; null without conditions and order
+ * @param filters the conditions of the plan
  * @param with the path of the query whose replies are requested; empty for none
  * @param cursor the cursor of the previous page; empty for the first page
  * @param limit the maximum number of entities on the page
  */
-public record EntityQuery(String prefix, @Nullable ListPlan plan, String with, String cursor, int limit) {
+public record EntityQuery(
+        String prefix, @Nullable ListPlan plan, List<ListFilter> filters, String with, String cursor, int limit) {
     /** The name of the parameter {@link #with}. */
     public static final String WITH = "with";
 
@@ -39,10 +43,16 @@ public record EntityQuery(String prefix, @Nullable ListPlan plan, String with, S
         var prefix = text(parameters, "prefix");
         if (plan != null && !prefix.isEmpty())
             throw Parameters.invalid("prefix", "cannot be combined with conditions on fields or an order");
-        return new EntityQuery(prefix, plan, parameters.text(WITH), text(parameters, "cursor"), parameters.limit());
+        return new EntityQuery(
+                prefix,
+                plan,
+                conditions.filters(),
+                parameters.text(WITH),
+                text(parameters, "cursor"),
+                parameters.limit());
     }
 
-    private static Object value(String name, String text, FieldDescriptor field) {
+    static Object value(String name, String text, FieldDescriptor field) {
         try {
             return Codecs.parse(name, text, field);
         } catch (UnreadableMessage unreadable) {

@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -44,6 +46,7 @@ public final class EventStreams {
     private final Map<String, Follower> followers = new HashMap<>();
     private final AtomicInteger open = new AtomicInteger();
     private volatile boolean isOver;
+    private final SharedKillSwitch ending = KillSwitches.shared("live-values");
 
     /**
      * @param json writes the public part of an event as a JSON value on one line; further members may follow it
@@ -155,9 +158,20 @@ public final class EventStreams {
         return stream(() -> new Opened(Source.unfoldAsync(cursor, last -> nextChanges(type, last)), () -> {}));
     }
 
+    /** Makes frames one of the streams of this node, which stays open until that ends them. */
+    public Source<ByteString, NotUsed> untilEnd(Source<ByteString, NotUsed> frames) {
+        return stream(() -> new Opened(frames.concat(Source.<ByteString>never()).via(ending.flow()), () -> {}));
+    }
+
+    /** Returns false for a part of a stream that has no event. */
+    public static boolean hasData(ByteString frame) {
+        return EventText.hasData(frame);
+    }
+
     /** Ends all streams. Clients reconnect soon, to another node. */
     public void end() {
         isOver = true;
+        ending.shutdown();
         synchronized (followers) {
             followers.values().forEach(Follower::end);
         }

@@ -13,6 +13,7 @@ import org.apache.pekko.util.ByteString;
 
 /** Formats events as JSON and as {@code text/event-stream}. */
 final class EventText {
+    private static final String RETRY = "retry: ";
     private static final ByteString HEARTBEAT = ByteString.fromString(":\n\n");
 
     private final Function<Message, byte[]> json;
@@ -32,9 +33,14 @@ final class EventText {
         return HEARTBEAT;
     }
 
+    static boolean hasData(ByteString frame) {
+        return !frame.equals(HEARTBEAT)
+                && !frame.take(RETRY.length()).utf8String().equals(RETRY);
+    }
+
     /** Returns a frame that sets the reconnection time of the client. */
     static ByteString retry(long millis) {
-        return ByteString.fromString("retry: " + millis + "\n\n");
+        return ByteString.fromString(RETRY + millis + "\n\n");
     }
 
     /**

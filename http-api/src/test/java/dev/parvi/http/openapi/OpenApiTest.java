@@ -41,7 +41,7 @@ class OpenApiTest {
 
         assertThat(read.getMessages()).isEmpty();
         assertThat(read.getOpenAPI().getSpecVersion()).hasToString("V31");
-        assertThat(read.getOpenAPI().getPaths()).hasSize(8);
+        assertThat(read.getOpenAPI().getPaths()).hasSize(9);
     }
 
     @Test
@@ -202,7 +202,8 @@ class OpenApiTest {
                         "get /shop/{id}/events shop_events",
                         "get /shop/events shop_all_events",
                         "get /shop/{id}/commands/{key} shop_commands_key",
-                        "get /shop shop_list_ids");
+                        "get /shop shop_list_ids",
+                        "get /_live _live");
     }
 
     @Test
@@ -247,7 +248,7 @@ class OpenApiTest {
         assertThat(names(operation("browse", "post").path("responses")))
                 .containsExactly("200", "400", "413", "422", "503");
         assertThat(names(operation("browse", "get").at("/responses/200/content")))
-                .containsExactly("application/json", "application/protobuf");
+                .containsExactly("application/json");
         assertThat(names(DOCUMENT.at("/components/responses/Problem503/headers")))
                 .containsExactly("Cache-Control", "Idempotency-Key", "Retry-After");
         assertThat(DOCUMENT.at("/components/responses/Problem422/description").asText())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.parvi.entity.Rejection;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,15 +14,15 @@ class EntityQueryTest {
 
     @Test
     void without_parameters_the_list_starts_at_the_beginning() {
-        assertThat(EntityQuery.of(CAR, "")).isEqualTo(new EntityQuery("", null, "", "", 100));
+        assertThat(EntityQuery.of(CAR, "")).isEqualTo(new EntityQuery("", null, List.of(), "", "", 100));
     }
 
     @Test
     void parameters_are_decoded_once() {
         assertThat(EntityQuery.of(CAR, "prefix=caf%C3%A9+%2520&cursor=account%2Fa&limit=7"))
-                .isEqualTo(new EntityQuery("café %20", null, "", "account/a", 7));
+                .isEqualTo(new EntityQuery("café %20", null, List.of(), "", "account/a", 7));
         assertThat(EntityQuery.of(CAR, "cursor=-9223&prefix=%F0%9F%90%9D"))
-                .isEqualTo(new EntityQuery("🐝", null, "", "-9223", 100));
+                .isEqualTo(new EntityQuery("🐝", null, List.of(), "", "-9223", 100));
     }
 
     @ParameterizedTest

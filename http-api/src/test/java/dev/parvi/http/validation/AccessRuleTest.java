@@ -32,7 +32,11 @@ class AccessRuleTest {
             .build();
 
     private static AccessRule rule(String expression) {
-        return AccessRule.of(expression, "rpc Shop.Buy in shop.proto", true, Everything.getDescriptor(), 100);
+        return AccessRule.of(
+                expression,
+                "rpc Shop.Buy in shop.proto",
+                new AccessRule.Scope(true, Everything.getDescriptor(), null, List.of()),
+                100);
     }
 
     @ParameterizedTest

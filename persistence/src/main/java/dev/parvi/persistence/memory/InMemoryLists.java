@@ -52,7 +52,7 @@ final class InMemoryLists {
                     .limit(max)
                     .forEach(row -> merge.add(range, row.getKey(), extents.apply(row.getValue())));
         }
-        return new ListPage(List.copyOf(merge.page().values()), merge.next());
+        return ListPage.of(merge.page(), merge.next());
     }
 
     private TreeMap<Position, String> index(ListEntry entry) {

@@ -205,7 +205,7 @@ public abstract class SqlReads {
         var merge = new ListMerge<EntityExtent>(isDescending, cursor, max);
         return inTransaction(() -> {
             for (var range : ranges) list(index, range, isDescending ? findListedBackwards : findListed, merge, max);
-            return new ListPage(List.copyOf(merge.page().values()), merge.next());
+            return ListPage.of(merge.page(), merge.next());
         });
     }
 

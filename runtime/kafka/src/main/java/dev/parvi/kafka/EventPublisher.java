@@ -4,12 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityType;
-import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
-import dev.parvi.entity.util.EntityName;
-import dev.parvi.protobuf.EventsRemoved;
-import dev.parvi.protobuf.Expiry;
-import dev.parvi.protobuf.Tombstone;
+import dev.parvi.runtime.outputs.EventFormat;
+import dev.parvi.runtime.outputs.EventOutput;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -18,27 +15,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: CloudEvents 1.0.2, Kafka protocol binding, binary content mode.
  */
-class EventPublisher<E extends Message> extends EventConsumer<E> {
-    private final EntityType<?, E> type;
+class EventPublisher<E extends Message> extends EventOutput<E> {
     private final KafkaSettings.Out out;
-    private final EventFormat format;
     private final EventWriter writer;
 
     EventPublisher(EntityType<?, E> type, KafkaSettings.Out out, EventFormat format, EventWriter writer) {
-        this.type = type;
+        super(type, format);
         this.out = out;
-        this.format = format;
         this.writer = writer;
     }
 
     /** Returns a consumer that writes the same records in another way. */
     EventPublisher<E> with(EventWriter other) {
-        return new EventPublisher<>(type, out, format, other);
-    }
-
-    @Override
-    public EntityType<?, E> type() {
-        return type;
+        return new EventPublisher<>(type(), out, format(), other);
     }
 
     @Override
@@ -51,37 +40,11 @@ class EventPublisher<E extends Message> extends EventConsumer<E> {
         return out.receivesOldEvents();
     }
 
-    @Override
-    protected void accept(E event, EventContext context) {
-        format.value(event).ifPresent(value -> send(format.type(event), value, context));
-    }
-
     /** A record without a value removes the entity from a compacted topic. */
     @Override
-    protected void deleted(EventContext context) {
-        send(Tombstone.getDescriptor().getFullName(), null, context);
-    }
-
-    @Override
-    protected void entityExpired(EventContext context) {
-        send(Expiry.getDescriptor().getFullName(), null, context);
-    }
-
-    /** The record tells readers that the topic lacks events of the entity. */
-    @Override
-    protected void startedFromState(EventContext context) {
-        send(EventsRemoved.getDescriptor().getFullName(), format.empty(), context);
-    }
-
-    private void send(String kind, byte @Nullable [] value, EventContext context) {
+    protected void send(String kind, byte @Nullable [] value, EventContext context) {
         var record = new ProducerRecord<>(out.topic(), context.id().getBytes(UTF_8), value);
-        add(record, "ce_specversion", "1.0");
-        add(record, "ce_id", new EntityName(type.name(), context.id()) + "/" + context.revision());
-        add(record, "ce_source", out.source());
-        add(record, "ce_type", kind);
-        add(record, "ce_subject", context.id());
-        add(record, "ce_time", context.time().toString());
-        add(record, "ce_revision", Long.toString(context.revision()));
+        attributes(out.source(), kind, context).forEach((name, text) -> add(record, "ce_" + name, text));
         if (!context.traceparent().isEmpty()) add(record, "traceparent", context.traceparent());
         if (value != null) add(record, "content-type", out.format().mediaType());
         context.await(writer.write(record));

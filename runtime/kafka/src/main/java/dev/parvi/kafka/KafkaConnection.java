@@ -10,6 +10,8 @@ import dev.parvi.http.HttpSettings;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.protobuf.Topics;
 import dev.parvi.runtime.code.Connector;
+import dev.parvi.runtime.outputs.EventFormat;
+import dev.parvi.runtime.outputs.ItemSettings;
 import dev.parvi.tasks.Daemons;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,10 +53,13 @@ final class KafkaConnection implements Connector.Connection {
         var types = new ArrayList<EntityType<?, ?>>();
         for (var entity : entities) types.add(entity.type());
         var messages = new ExternalMessages(types, http);
-        for (var out : settings.out()) consumers.add(publisher(find(types, out.entity(), out.at()), out, messages));
+        for (var out : settings.out())
+            consumers.add(publisher(ItemSettings.findType(types, out.entity(), out.at()), out, messages));
         for (var in : settings.in()) {
             if (in.handler().isEmpty())
-                mappings.put(in.topic(), new CommandMapping(find(types, in.entity(), in.at()), in, messages));
+                mappings.put(
+                        in.topic(),
+                        new CommandMapping(ItemSettings.findType(types, in.entity(), in.at()), in, messages));
             else if (ownHandlers.get(in.handler()) instanceof RecordHandler handler)
                 mappings.put(in.topic(), RecordMapping.of(handler));
         }
@@ -68,15 +73,6 @@ final class KafkaConnection implements Connector.Connection {
         var writer = new SharedWriter(properties);
         writers.add(writer);
         return new EventPublisher<>(type, out, format, writer);
-    }
-
-    private static EntityType<?, ?> find(List<EntityType<?, ?>> types, String name, String at) {
-        return types.stream()
-                .filter(type -> type.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(at + ".entity: this node has no entity type \"" + name
-                        + "\"; there is "
-                        + String.join(", ", types.stream().map(EntityType::name).toList())));
     }
 
     @Override

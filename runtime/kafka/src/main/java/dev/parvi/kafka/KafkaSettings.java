@@ -1,10 +1,9 @@
 package dev.parvi.kafka;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
 import dev.parvi.http.ExternalMessages.Format;
-import java.util.ArrayList;
+import dev.parvi.runtime.outputs.ItemSettings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -28,8 +27,6 @@ record KafkaSettings(
 
     private static final Pattern SERVERS = Pattern.compile("[^,\\s]+:\\d+(\\s*,\\s*[^,\\s]+:\\d+)*");
     private static final Pattern PROVIDER = Pattern.compile("config\\.providers\\.([^.]+)\\.class");
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]+");
-
     /**
      * Events of an entity type that are written to a topic.
      *
@@ -70,8 +67,12 @@ record KafkaSettings(
     static KafkaSettings from(Config config) {
         var settings = new KafkaSettings(
                 config.getString(AT + "servers"),
-                items(config, "out").stream().map(KafkaSettings::out).toList(),
-                items(config, "in").stream().map(KafkaSettings::in).toList(),
+                ItemSettings.of(config, AT + "out").stream()
+                        .map(KafkaSettings::out)
+                        .toList(),
+                ItemSettings.of(config, AT + "in").stream()
+                        .map(KafkaSettings::in)
+                        .toList(),
                 config.getString(AT + "group"),
                 config.getString("parvi.node.name"),
                 client(config.getConfig(AT + "client")));
@@ -93,10 +94,6 @@ record KafkaSettings(
         if (isUsed() && !SERVERS.matcher(servers).matches())
             throw new IllegalArgumentException(
                     AT + "servers must be \"host:port\" or \"host:port,host:port\", but is \"" + servers + "\"");
-        for (var each : out)
-            if (!NAME.matcher(each.name).matches())
-                throw new IllegalArgumentException(
-                        each.at + ".name must have letters, digits, dots, hyphens and underscores only");
         var topics = new HashSet<String>();
         for (var each : in)
             if (!topics.add(each.topic))
@@ -131,78 +128,43 @@ record KafkaSettings(
                         + ".class is missing, or " + PROVIDERS + " has replaced it: set only the class");
     }
 
-    private static List<Item> items(Config config, String key) {
-        var items = new ArrayList<Item>();
-        for (var each : config.getConfigList(AT + key)) items.add(new Item(each, AT + key + "[" + items.size() + "]"));
-        return items;
-    }
-
-    private static Out out(Item item) {
+    private static Out out(ItemSettings item) {
         item.refuseUnknown(Set.of("entity", "topic", "format", "name", "source", "old-events", "exactly-once"));
         var entity = item.text("entity");
         var topic = item.text("topic");
         return new Out(
-                item.at,
+                item.at(),
                 entity,
                 topic,
-                item.format(),
-                item.text("name", entity + "-to-" + topic),
+                format(item),
+                item.name(entity + "-to-" + topic),
                 item.text("source", "/" + entity),
                 item.isOn("old-events", true),
                 item.isOn("exactly-once", false));
     }
 
-    private static In in(Item item) {
-        var isOwn = item.config.hasPath("handler");
+    private static In in(ItemSettings item) {
+        var isOwn = item.has("handler");
         item.refuseUnknown(
                 isOwn
                         ? Set.of("topic", "handler", "dead-letters")
                         : Set.of("topic", "entity", "method", "id", "format", "dead-letters"));
         var topic = item.text("topic");
         return new In(
-                item.at,
+                item.at(),
                 topic,
                 isOwn ? "" : item.text("entity"),
                 isOwn ? "" : item.text("method"),
                 item.text("id", In.KEY),
-                item.format(),
+                format(item),
                 item.text("handler", ""),
                 item.text("dead-letters", topic + ".dead-letters"));
     }
 
-    /** An object in a list. */
-    private record Item(Config config, String at) {
-        void refuseUnknown(Set<String> known) {
-            for (var key : config.root().keySet())
-                if (!known.contains(key))
-                    throw new IllegalArgumentException(at + " has no setting \"" + key + "\"; there is "
-                            + String.join(", ", known.stream().sorted().toList()));
-        }
-
-        String text(String key) {
-            if (!config.hasPath(key)) throw new IllegalArgumentException(at + "." + key + " is missing");
-            var text = text(key, "");
-            if (text.isBlank()) throw new IllegalArgumentException(at + "." + key + " must not be empty");
-            return text;
-        }
-
-        String text(String key, String otherwise) {
-            return config.hasPath(key) ? config.getString(key) : otherwise;
-        }
-
-        boolean isOn(String key, boolean otherwise) {
-            try {
-                return config.hasPath(key) ? config.getBoolean(key) : otherwise;
-            } catch (ConfigException.WrongType wrong) {
-                throw new IllegalArgumentException(at + "." + key + " must be on or off", wrong);
-            }
-        }
-
-        Format format() {
-            var name = text("format", "json");
-            for (var format : Format.values())
-                if (format.name().toLowerCase(Locale.ROOT).equals(name)) return format;
-            throw new IllegalArgumentException(at + ".format must be json or protobuf, but is \"" + name + "\"");
-        }
+    private static Format format(ItemSettings item) {
+        var name = item.text("format", "json");
+        for (var format : Format.values())
+            if (format.name().toLowerCase(Locale.ROOT).equals(name)) return format;
+        throw new IllegalArgumentException(item.at() + ".format must be json or protobuf, but is \"" + name + "\"");
     }
 }

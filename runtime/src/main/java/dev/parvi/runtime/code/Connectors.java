@@ -25,9 +25,9 @@ public final class Connectors {
         this.all = all;
     }
 
-    /** Reads the settings of all connectors on the class path. Throws {@link dev.parvi.runtime.config.StartFailure} that names a wrong one. */
-    public static Connectors of(Config config, HttpSettings http, UserCode code) {
-        return NodeSettings.reading(() -> new Connectors(connectors()
+    /** Reads the settings of this connector and of those on the class path. Throws {@link dev.parvi.runtime.config.StartFailure} that names a wrong one. */
+    public static Connectors of(Config config, HttpSettings http, UserCode code, Connector builtIn) {
+        return NodeSettings.reading(() -> new Connectors(Stream.concat(Stream.of(builtIn), connectors())
                 .flatMap(each -> each.of(config, http, code.entities(), code.handlers()).stream())
                 .toList()));
     }

@@ -24,6 +24,9 @@ public final class KnownSettings {
     /** The settings of Kafka's own clients. Only Kafka knows their keys, and which values are secret. */
     static final String KAFKA_CLIENT = "parvi.kafka.client";
 
+    /** Their URLs may contain keys. */
+    private static final String WEBHOOKS = "parvi.webhooks";
+
     private final Layer defaults;
     private final SortedSet<String> keys;
     private final List<String> lists;
@@ -45,7 +48,7 @@ public final class KnownSettings {
     }
 
     public static boolean isSecret(String key) {
-        return key.endsWith("password") || key.startsWith(KAFKA_CLIENT);
+        return key.endsWith("password") || key.startsWith(KAFKA_CLIENT) || key.startsWith(WEBHOOKS);
     }
 
     /** Returns the variable of a key, such as {@code PARVI_HTTP_PORT} for {@code parvi.http.port}. */

@@ -26,6 +26,13 @@ public final class Ports {
         if (port != 0 && !canListen(resolved(host, key), port)) throw inUse(host, port, key);
     }
 
+    public static void requireFreeForGrpc(String host, int port) {
+        if (!canListen(resolved(host, "parvi.http"), port))
+            throw StartFailure.of(
+                    StartFailure.Exit.MACHINE,
+                    "The port " + port + " of " + host + " is in use: choose another one with parvi.http.grpc-port.");
+    }
+
     private static InetAddress resolved(String host, String key) {
         try {
             return InetAddress.getByName(host);

@@ -9,7 +9,9 @@ import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.delivery.Purger;
+import dev.parvi.entity.lists.IndexTotals;
 import dev.parvi.entity.lists.ListPlan;
+import dev.parvi.entity.lists.TotalsPlan;
 import dev.parvi.entity.outcomes.LogPages;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.outcomes.RemovalLog;
@@ -23,6 +25,7 @@ import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.persistence.ListStore;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.delivery.StoreAdapter;
@@ -37,6 +40,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -216,6 +220,25 @@ public final class NodeHistory implements EntityHistory {
     /** Returns a page with the cursors and revisions of the store. */
     static CompletableFuture<Listed> list(
             EventStore store, EntityType<?, ?> type, ListPlan plan, String cursor, int max) {
+        return indexed(
+                store,
+                type,
+                plan,
+                (lists, number) -> lists.read(number, plan.ranges(), plan.isDescending(), cursor, max)
+                        .thenApply(page -> listed(type, page.entities(), page.next())));
+    }
+
+    @Override
+    public CompletableFuture<IndexTotals> totals(EntityType<?, ?> type, TotalsPlan plan) {
+        return indexed(store, type, plan.list(), (lists, number) -> lists.totals(number, plan));
+    }
+
+    /** Reads from the index of a plan, by its number, if it is complete. */
+    private static <T> CompletableFuture<T> indexed(
+            EventStore store,
+            EntityType<?, ?> type,
+            ListPlan plan,
+            BiFunction<ListStore, Long, CompletableFuture<T>> read) {
         var lists = store.lists();
         if (lists.isEmpty())
             return CompletableFuture.failedFuture(
@@ -224,10 +247,7 @@ public final class NodeHistory implements EntityHistory {
             if (!indexes.isComplete(type, plan.index()))
                 return CompletableFuture.failedFuture(new NotServing("the index \"" + plan.index()
                         + "\" is being built; " + indexes.of(type).getDone() + " entities are done"));
-            var number = plan.index().number(type.name());
-            return served(lists.get()
-                    .read(number, plan.ranges(), plan.isDescending(), cursor, max)
-                    .thenApply(page -> listed(type, page.entities(), page.next())));
+            return served(read.apply(lists.get(), plan.index().number(type.name())));
         });
     }
 

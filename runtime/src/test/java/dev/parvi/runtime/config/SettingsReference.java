@@ -36,6 +36,7 @@ final class SettingsReference {
             "parvi.metrics",
             "parvi.traces",
             "parvi.kafka",
+            "parvi.webhooks",
             "parvi.service",
             "parvi.console",
             "parvi.pekko-journal");
@@ -135,7 +136,7 @@ final class SettingsReference {
 
     private static String section(String key) {
         return SECTIONS.stream()
-                .filter(section -> key.startsWith(section + "."))
+                .filter(section -> (key + ".").startsWith(section + "."))
                 .max(Comparator.comparingInt(String::length))
                 .orElseThrow(() -> new AssertionError(key + " belongs to no section"));
     }

@@ -4,6 +4,7 @@ import static dev.parvi.entity.Rejection.Code.ALREADY_EXISTS;
 import static dev.parvi.entity.Rejection.Code.FAILED_PRECONDITION;
 import static dev.parvi.entity.Rejection.Code.INVALID_ARGUMENT;
 import static dev.parvi.entity.Rejection.Code.NOT_FOUND;
+import static dev.parvi.entity.Rejection.Code.PERMISSION_DENIED;
 import static dev.parvi.samples.rides.RideStatus.RIDE_STATUS_CHARGING;
 import static dev.parvi.samples.rides.RideStatus.RIDE_STATUS_SEARCHING;
 import static dev.parvi.samples.rides.RideStatus.RIDE_STATUS_UNDER_WAY;
@@ -56,6 +57,11 @@ public final class Ride extends RideEntity {
 
     @Override
     protected Effect<RideView> anonymize(RideState state, AnonymizeRequest command, CommandContext context) {
+        var caller = context.principal();
+        if (!caller.isEmpty()
+                && !caller.equals(state.getTrip().getRider())
+                && !context.roles().contains("dispatcher"))
+            return reject(PERMISSION_DENIED, "only the rider or a dispatcher may erase a ride");
         return switch (state.getStatus()) {
             case RIDE_STATUS_PAID, RIDE_STATUS_UNPAID, RIDE_STATUS_UNSERVED ->
                 persist(anonymized()).thenForget().thenReply(Ride::view);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -189,6 +190,12 @@ final class Lists implements ListStore {
                         : CompletableFuture.completedFuture(false));
     }
 
+    /** Each entry needs three reads. */
+    @Override
+    public int totalsMax() {
+        return 5_000;
+    }
+
     @Override
     public CompletableFuture<Set<ListEntry>> of(String entity) {
         return contract(versions.forList(entity).thenApply(Newest::entries));
@@ -222,13 +229,18 @@ final class Lists implements ListStore {
                                 .thenApply(rows -> new Found(part.range, rows)))
                 .thenCompose(found -> {
                     found.forEach(each -> each.addTo(merge, index));
-                    return Requests.forEach(List.copyOf(merge.page().entrySet()), each -> check(ranges, each));
+                    return Requests.forEach(
+                            List.copyOf(merge.page().entrySet()),
+                            each -> check(ranges, each)
+                                    .thenApply(extent -> extent.map(current -> Map.entry(each.getKey(), current))));
                 })
                 .thenCompose(checked -> {
-                    var current = checked.stream().flatMap(Optional::stream).toList();
+                    var current =
+                            new TreeMap<Position, EntityExtent>(merge.page().comparator());
+                    checked.forEach(each -> each.ifPresent(entry -> current.put(entry.getKey(), entry.getValue())));
                     return current.isEmpty() && !merge.next().isEmpty()
                             ? read(index, ranges, isDescending, merge.next(), max)
-                            : CompletableFuture.completedFuture(new ListPage(current, merge.next()));
+                            : CompletableFuture.completedFuture(ListPage.of(current, merge.next()));
                 }));
     }
 

@@ -35,6 +35,7 @@ import picocli.CommandLine.ParseResult;
             ClusterCommand.class,
             ConfigCommand.class,
             OpenApiCommand.class,
+            ProtoCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
             FollowCommand.class,

@@ -5,10 +5,12 @@ import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.EntityType;
 import dev.parvi.http.HttpSettings;
 import dev.parvi.http.TypeAccess;
+import dev.parvi.http.streams.EntityQuery;
 import dev.parvi.http.validation.AccessRule;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates the access rules of an entity type with the code of a node, but without starting one. The answers are those of a node with
@@ -43,6 +45,11 @@ public final class AccessRules {
 
     /** Returns whether the caller may send this request to an rpc, named as in the {@code .proto} file, of the entity with this id. */
     public boolean mayCall(Caller caller, String rpc, String id, Message request) {
+        return mayCall(caller, rpc, id, request, type.initialState());
+    }
+
+    /** Returns whether the caller may send this request while the entity has this state. */
+    public boolean mayCall(Caller caller, String rpc, String id, Message request, Message state) {
         var method = type.method(rpc);
         var rule = byRpc.get(rpc);
         if (method == null || rule == null)
@@ -52,12 +59,30 @@ public final class AccessRules {
         if (!request.getDescriptorForType().equals(expected))
             throw new IllegalArgumentException(rpc + " takes a " + expected.getName() + ", not a "
                     + request.getDescriptorForType().getName());
-        return rule.permits(caller.principal(), id, request);
+        return permits(rule, caller, id, request, state);
     }
 
     /** Returns whether the caller may read the events of this entity and the outcomes of its commands. */
     public boolean mayReadHistory(Caller caller, String id) {
-        return history.permits(caller.principal(), id, null);
+        return mayReadHistory(caller, id, type.initialState());
+    }
+
+    /** Returns whether the caller may read them while the entity has this state. */
+    public boolean mayReadHistory(Caller caller, String id, Message state) {
+        return permits(history, caller, id, null, state);
+    }
+
+    private boolean permits(AccessRule rule, Caller caller, String id, @Nullable Message request, Message state) {
+        if (!state.getDescriptorForType().equals(type.initialState().getDescriptorForType()))
+            throw new IllegalArgumentException("the state of " + type + " is not a "
+                    + state.getDescriptorForType().getName());
+        return rule.permits(caller.principal(), id, request) || rule.permits(caller.principal(), id, request, state);
+    }
+
+    /** Returns whether the caller may read the list with these parameters, such as {@code seller=bob}, and its totals. */
+    public boolean mayList(Caller caller, String parameters) {
+        return list.permitsList(
+                caller.principal(), EntityQuery.of(type, parameters).filters());
     }
 
     /** Returns whether the caller may read the ids, lists and events of all entities. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.nimbusds.jwt.SignedJWT;
 import dev.parvi.http.validation.AccessRule;
 import java.text.ParseException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,10 @@ final class CallerTest {
     @Test
     void claims_are_in_the_token_and_have_the_types_that_rules_expect() throws ParseException {
         var rule = AccessRule.of(
-                "principal.claims.shop.level + 1 == 4 && principal.claims.sub == id", "a test", true, null, 10);
+                "principal.claims.shop.level + 1 == 4 && principal.claims.sub == id",
+                "a test",
+                new AccessRule.Scope(true, null, null, List.of()),
+                10);
         var caller = Caller.of("alice").withClaim("shop", Map.of("level", 3));
 
         assertThat(rule.permits(caller.principal(), "alice", null)).isTrue();

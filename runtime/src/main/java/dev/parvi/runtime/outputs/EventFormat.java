@@ -1,4 +1,4 @@
-package dev.parvi.kafka;
+package dev.parvi.runtime.outputs;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
@@ -8,14 +8,14 @@ import dev.parvi.protobuf.schema.PublishedNames;
 import java.util.List;
 import java.util.Optional;
 
-/** The values and the types of the records of one output. Thread-safe. */
-final class EventFormat {
+/** The values and the types of the events of one output. Thread-safe. */
+public final class EventFormat {
     private final Descriptor message;
     private final ExternalMessages messages;
     private final ExternalMessages.Format format;
     private volatile Names names;
 
-    EventFormat(Descriptor message, ExternalMessages messages, ExternalMessages.Format format) {
+    public EventFormat(Descriptor message, ExternalMessages messages, ExternalMessages.Format format) {
         this.message = message;
         this.messages = messages;
         this.format = format;
@@ -30,7 +30,7 @@ final class EventFormat {
     }
 
     /** Replaces the names of this release by those with which the output has begun. */
-    void use(List<String> recorded) {
+    public void use(List<String> recorded) {
         names = Names.of(message, recorded);
     }
 

@@ -1,0 +1,12 @@
+package dev.parvi.entity.lists;
+
+import dev.parvi.protobuf.schema.ListIndex;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The count of the entities in a list, and sums of their fields. The index of the list has all of these fields.
+ *
+ * @param groupBy the field whose values have totals of their own, or null
+ */
+public record TotalsPlan(ListPlan list, List<ListIndex.Field> sums, ListIndex.@Nullable Field groupBy) {}

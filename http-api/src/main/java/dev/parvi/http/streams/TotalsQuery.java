@@ -1,0 +1,71 @@
+package dev.parvi.http.streams;
+
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.lists.FieldConditions;
+import dev.parvi.entity.lists.IndexTotals;
+import dev.parvi.entity.lists.ListFilter;
+import dev.parvi.entity.lists.TotalsPlan;
+import dev.parvi.http.json.JsonBytes;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+
+/** The parameters of a request for totals. */
+public record TotalsQuery(TotalsPlan plan, List<ListFilter> filters) {
+    private static final Set<String> PARAMETERS = Set.of("sum", "groupBy");
+
+    /**
+     * Parses the parameters of a request. Throws a {@link Rejection} that names an invalid parameter.
+     *
+     * @param query the raw query string; empty if there is none
+     */
+    public static TotalsQuery of(EntityType<?, ?> type, String query) {
+        var conditions =
+                new FieldConditions(type, "; the other parameters of totals are " + Parameters.sorted(PARAMETERS));
+        var parameters = Parameters.of(
+                query, PARAMETERS, (name, text) -> conditions.add(name, field -> EntityQuery.value(name, text, field)));
+        var sums = parameters.has("sum") ? List.of(parameters.text("sum").split(",", -1)) : List.<String>of();
+        return new TotalsQuery(conditions.toTotals(sums, parameters.text("groupBy")), conditions.filters());
+    }
+
+    /** Returns the response. Sums are strings, because they may have any length. */
+    public byte[] toJson(IndexTotals totals) {
+        var json = new JsonBytes();
+        json.open('{');
+        write(totals.all(), json);
+        if (plan.groupBy() != null) {
+            json.field("groups");
+            json.open('[');
+            totals.groups().forEach(group -> json.raw(toJson(group)));
+            json.close(']');
+        }
+        json.close('}');
+        return json.toBytes();
+    }
+
+    private byte[] toJson(IndexTotals.Total group) {
+        var json = new JsonBytes();
+        json.open('{');
+        var value = group.value();
+        if (value != null) {
+            json.field("value");
+            json.string(value);
+        }
+        write(group, json);
+        json.close('}');
+        return json.toBytes();
+    }
+
+    private void write(IndexTotals.Total total, JsonBytes json) {
+        json.field("count");
+        json.raw(Integer.toString(total.count()).getBytes(StandardCharsets.US_ASCII));
+        if (plan.sums().isEmpty()) return;
+        json.field("sum");
+        json.open('{');
+        for (var n = 0; n < plan.sums().size(); n++) {
+            json.field(plan.sums().get(n).jsonName());
+            json.quoted(total.sums().get(n).stripTrailingZeros().toPlainString());
+        }
+        json.close('}');
+    }
+}

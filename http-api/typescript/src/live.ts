@@ -1,0 +1,126 @@
+import { type Nodes, type Problem, pause, problemOf } from "./nodes.js";
+
+const PATHS_MAX = 500;
+/** Three heartbeats of a node with default settings. */
+const SILENCE_MILLIS = 45_000;
+
+/** What a request for a path would get. It is empty until the first value has arrived. */
+export interface Update<T> {
+  value?: T;
+  revision?: string;
+  problem?: Problem;
+}
+
+const NOTHING: Update<never> = {};
+
+/** The watched paths of a client. They share one stream, which is replaced when they change. */
+export class Live {
+  private readonly listeners = new Map<string, Set<() => void>>();
+  private readonly updates = new Map<string, { text: string; update: Update<unknown> }>();
+  private stream = new AbortController();
+  private streamed = "[]";
+  private isDue = false;
+
+  constructor(private readonly nodes: Nodes) {}
+
+  /** Calls the listener with the current value, and then with each new one. Returns the function that ends this. */
+  watch<T>(path: string, listener: (update: Update<T>) => void): () => void {
+    const notify = () => listener(this.current(path));
+    this.listeners.set(path, (this.listeners.get(path) ?? new Set()).add(notify));
+    this.renewSoon();
+    if (this.updates.has(path)) notify();
+    return () => {
+      const others = this.listeners.get(path);
+      if (others?.delete(notify) && others.size === 0) this.listeners.delete(path);
+      this.renewSoon();
+    };
+  }
+
+  /** Returns the last update of a watched path. It is the same object until the next one. */
+  current<T>(path: string): Update<T> {
+    return (this.updates.get(path)?.update ?? NOTHING) as Update<T>;
+  }
+
+  /** Forgets all values and connects again, so that the rules decide on another token. */
+  reconnect(): void {
+    this.stream.abort();
+    for (const path of this.updates.keys()) this.notifySoon(path);
+    this.updates.clear();
+    this.streamed = "";
+    this.renewSoon();
+  }
+
+  /** The components of a page subscribe one by one. */
+  private renewSoon(): void {
+    if (!this.isDue) setTimeout(() => this.renew());
+    this.isDue = true;
+  }
+
+  private renew(): void {
+    this.isDue = false;
+    const paths = [...this.listeners.keys()].sort();
+    if (JSON.stringify(paths) === this.streamed) return;
+    this.streamed = JSON.stringify(paths);
+    for (const path of this.updates.keys()) if (!this.listeners.has(path)) this.updates.delete(path);
+    this.stream.abort();
+    this.stream = new AbortController();
+    for (let from = 0; from < paths.length; from += PATHS_MAX)
+      void this.follow(paths.slice(from, from + PATHS_MAX), this.stream.signal);
+  }
+
+  private async follow(paths: string[], signal: AbortSignal): Promise<void> {
+    for (let attempts = 0; !signal.aborted; attempts++) {
+      const url = this.nodes.url;
+      const silence = new AbortController();
+      let timer = setTimeout(() => silence.abort(), SILENCE_MILLIS);
+      let response: Response | undefined;
+      try {
+        response = await fetch(`${url}/_live`, {
+          method: "POST",
+          headers: await this.nodes.signed({ Accept: "text/event-stream" }),
+          body: new URLSearchParams(paths.map((path) => ["watch", path])),
+          signal: AbortSignal.any([signal, silence.signal]),
+        });
+        const problem = await problemOf(response);
+        if (problem && !problem.retryable) for (const watch of paths) this.onData(JSON.stringify({ watch, problem }));
+        for await (const line of linesOf(response)) {
+          clearTimeout(timer);
+          timer = setTimeout(() => silence.abort(), SILENCE_MILLIS);
+          if (!response.ok || !line.startsWith("data: ") || signal.aborted) continue;
+          attempts = 0;
+          this.onData(line.slice("data: ".length));
+        }
+      } catch {
+        // The next stream begins with the current values.
+      }
+      clearTimeout(timer);
+      if (!signal.aborted) this.nodes.avoid(url);
+      await pause(attempts, signal, response);
+    }
+  }
+
+  private onData(text: string): void {
+    const { watch, ...update } = JSON.parse(text) as Update<unknown> & { watch: string };
+    const known = this.updates.get(watch);
+    if (known?.text === text || (known && update.problem?.retryable)) return;
+    this.updates.set(watch, { text, update });
+    this.notifySoon(watch);
+  }
+
+  /** A listener that throws must not end the stream. */
+  private notifySoon(path: string): void {
+    for (const notify of this.listeners.get(path) ?? [])
+      queueMicrotask(() => this.listeners.get(path)?.has(notify) && notify());
+  }
+}
+
+/** Safari cannot iterate over a stream. */
+async function* linesOf(response: Response): AsyncGenerator<string> {
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = "";
+  for (let part = await reader?.read(); part && !part.done; part = await reader?.read()) {
+    const lines = (rest + part.value).split("\n");
+    rest = lines.pop() ?? "";
+    yield* lines;
+  }
+}

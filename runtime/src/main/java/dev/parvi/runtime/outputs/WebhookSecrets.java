@@ -1,0 +1,72 @@
+package dev.parvi.runtime.outputs;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
+import java.util.List;
+import java.util.StringJoiner;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Signs requests with each secret of a file. The file is read each time, so that secrets can change while the node runs.
+ *
+ * <p>Source: Standard Webhooks 1.0.0, symmetric signatures.
+ *
+ * @param key the setting that names the file
+ */
+record WebhookSecrets(Path file, String key) {
+    private static final String PREFIX = "whsec_";
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final int BYTES_MIN = 24;
+
+    /** Returns the value of {@code webhook-signature}. Throws an {@link IllegalArgumentException} that names the setting. */
+    String sign(String id, long seconds, byte[] body) {
+        var signatures = new StringJoiner(" ");
+        for (var secret : read()) {
+            try {
+                var mac = Mac.getInstance(ALGORITHM);
+                mac.init(new SecretKeySpec(secret, ALGORITHM));
+                mac.update((id + "." + seconds + ".").getBytes(StandardCharsets.UTF_8));
+                signatures.add("v1," + Base64.getEncoder().encodeToString(mac.doFinal(body)));
+            } catch (GeneralSecurityException missing) {
+                throw new IllegalStateException("this JDK lacks " + ALGORITHM, missing);
+            }
+        }
+        return signatures.toString();
+    }
+
+    List<byte[]> read() {
+        try {
+            var text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).replace("\uFEFF", "");
+            var secrets = text.lines()
+                    .map(String::strip)
+                    .filter(line -> !line.isEmpty())
+                    .map(this::decode)
+                    .toList();
+            if (secrets.isEmpty()) throw invalid();
+            return secrets;
+        } catch (IOException unreadable) {
+            throw new IllegalArgumentException(key + ": " + file + " is missing or cannot be read", unreadable);
+        }
+    }
+
+    private byte[] decode(String line) {
+        byte[] secret;
+        try {
+            secret = Base64.getDecoder().decode(line.startsWith(PREFIX) ? line.substring(PREFIX.length()) : line);
+        } catch (IllegalArgumentException malformed) {
+            throw invalid();
+        }
+        if (secret.length < BYTES_MIN) throw invalid();
+        return secret;
+    }
+
+    private IllegalArgumentException invalid() {
+        return new IllegalArgumentException(key + ": " + file + " must be UTF-8, with " + PREFIX + " and at least "
+                + BYTES_MIN + " bytes in Base64 on each line");
+    }
+}
