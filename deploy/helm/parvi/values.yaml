@@ -93,6 +93,8 @@ javaOptions: ""
 
 ports:
   http: 8080
+  # A port for gRPC, with the TLS, sign-in and network policy of http. 0: none. Connect and gRPC-Web need only http.
+  grpc: 0
   management: 9080
   remote: 25520
 

@@ -67,8 +67,8 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if and .Values.signIn.issuer (not .Values.signIn.audience) }}
 {{- fail "signIn.issuer is set, but signIn.audience is empty: tokens for other services of the issuer would be accepted." }}
 {{- end }}
-{{- if ne (len (uniq (list (int .Values.ports.http) (int .Values.ports.management) (int .Values.ports.remote)))) 3 }}
-{{- fail "ports: http, management and remote must be different." }}
+{{- if ne (len (uniq (list (int .Values.ports.http) (int .Values.ports.management) (int .Values.ports.remote) (int .Values.ports.grpc)))) 4 }}
+{{- fail "ports: http, grpc, management and remote must be different." }}
 {{- end }}
 {{- range $reason, $isSet := dict (printf "service.type is %s" .Values.service.type) (ne .Values.service.type "ClusterIP") "ingress.enabled is true" .Values.ingress.enabled "route.enabled is true" .Values.route.enabled }}
 {{- if and $isSet $.Values.networkPolicy.enabled (not $.Values.networkPolicy.clients) }}
@@ -167,6 +167,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
   "parvi.node.entities" (list (ternary "/samples" "/entities" .Values.samples))
   "parvi.http.host" "0.0.0.0"
   "parvi.http.port" (int .Values.ports.http) }}
+{{- with .Values.ports.grpc }}
+{{- $_ := set $settings "parvi.http.grpc-port" (int .) }}
+{{- end }}
 {{- $access := ternary "open" "signed-in" (and (empty .Values.signIn.issuer) (empty .Values.signIn.tokens)) }}
 {{- $_ := set $settings "parvi.security.clients" $access }}
 {{- $_ := set $settings "parvi.security.operators" $access }}

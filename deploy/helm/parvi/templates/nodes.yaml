@@ -112,6 +112,10 @@ spec:
           ports:
             - name: http
               containerPort: {{ .Values.ports.http }}
+            {{- with .Values.ports.grpc }}
+            - name: grpc
+              containerPort: {{ . }}
+            {{- end }}
             - name: management
               containerPort: {{ .Values.ports.management }}
             - name: remote

@@ -33,6 +33,9 @@ spec:
     - from: {{- .Values.networkPolicy.clients | default (list (dict "podSelector" dict)) | toYaml | nindent 8 }}
       ports:
         - port: http
+        {{- if .Values.ports.grpc }}
+        - port: grpc
+        {{- end }}
     - from:
         - podSelector:
             matchLabels:

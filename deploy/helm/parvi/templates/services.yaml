@@ -15,6 +15,12 @@ spec:
       port: {{ .Values.ports.http }}
       targetPort: http
       appProtocol: {{ include "parvi.scheme" .Values.tls.clients }}
+    {{- with .Values.ports.grpc }}
+    - name: grpc
+      port: {{ . }}
+      targetPort: grpc
+      appProtocol: {{ ternary "kubernetes.io/h2c" "https" (empty $.Values.tls.clients) }}
+    {{- end }}
 ---
 # The address for health checks, metrics, the console and operator commands: any ready pod.
 apiVersion: v1

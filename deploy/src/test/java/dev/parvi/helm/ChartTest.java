@@ -96,6 +96,24 @@ class ChartTest {
         assertThat(ports(rules.get(1))).containsExactly("http");
     }
 
+    @Test
+    void a_port_for_grpc_is_served_and_open_to_clients() throws IOException {
+        var grpc = Map.of("ports.grpc", 9090);
+        var objects = ApiObjects.in(CHART.rendered("small", grpc));
+        for (var object : objects) assertThat(ApiObjects.unknownFields(object)).isEmpty();
+        assertThat(objects)
+                .filteredOn(
+                        object -> object.at("/spec/ports/1/targetPort").asText().equals("grpc"))
+                .extracting(service -> service.at("/metadata/name").textValue() + service.at("/spec/ports/1/port"))
+                .containsExactly("parvi9090");
+        assertThat(only("StatefulSet", "small", grpc).at("/spec/template/spec/containers/0/ports/1"))
+                .hasToString("{\"name\":\"grpc\",\"containerPort\":9090}");
+        assertThat(only("ConfigMap", "small", grpc).at("/data/parvi.conf").textValue())
+                .contains("parvi.http.grpc-port = 9090");
+        assertThat(ports(only("NetworkPolicy", "small", grpc).at("/spec/ingress/1")))
+                .containsExactly("http", "grpc");
+    }
+
     private static List<String> ports(JsonNode rule) {
         return StreamSupport.stream(rule.get("ports").spliterator(), false)
                 .map(port -> port.get("port").textValue())
@@ -614,6 +632,7 @@ class ChartTest {
         "backup.s3.endpoint, https://s3.example.org, backup.s3.region is empty",
         "settings.parvi\\.backup\\.to, /data, parvi.backup.to",
         "ports.http, 9080, ports",
+        "ports.grpc, 8080, ports",
         "service.type, LoadBalancer, networkPolicy.clients is empty",
         "service.type, Cluster, type",
         "ingress.enabled, true, networkPolicy.clients is empty",
