@@ -18,6 +18,7 @@ import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.config.ServiceSettings;
+import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.health.Liveness;
@@ -189,11 +190,15 @@ final class NodeStarter {
                         system, code.types(), new ClientWithLists(entities, journal.store(), generation), all.http())
                 : null;
         if (local != null) termination.thenRun(local::close);
-        var server = hosting.servesClients()
-                ? HttpApiServer.start(system, code.types(), entities, history, all.http(), signIn)
-                        .join()
-                : null;
-        return new ClientAccess(server, local);
+        if (!hosting.servesClients()) return new ClientAccess(null, local);
+        try {
+            var server = HttpApiServer.start(system, code.types(), entities, history, all.http(), signIn);
+            return new ClientAccess(server.join(), local);
+        } catch (IllegalArgumentException invalid) {
+            throw StartFailure.of(
+                    StartFailure.Exit.FAULT,
+                    "The entities cannot be served: " + NodeSettings.sentence(invalid.getMessage()));
+        }
     }
 
     /** Serves operators, prepares the shutdown, starts the background work, and only then searches for the cluster. */
