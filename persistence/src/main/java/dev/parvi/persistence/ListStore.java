@@ -37,9 +37,9 @@ public interface ListStore {
      */
     CompletableFuture<ListPage> read(long index, List<ListRange> ranges, boolean isDescending, String cursor, int max);
 
-    /** Returns the number of entries that totals may read, which takes up to about a second. */
+    /** Returns the number of entries that totals may read in pages, which takes up to about a second. */
     default int totalsMax() {
-        return 100_000;
+        return IndexTotals.REMEMBERED_MAX;
     }
 
     /** Adds up the entries of a plan. Each entity that does not change meanwhile counts exactly. Fails like {@link IndexTotals#add}. */

@@ -7,13 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Type;
 import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.entity.lists.ListPlan;
 import dev.parvi.entity.lists.ListRange;
+import dev.parvi.entity.lists.TotalsPlan;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventLog.Fenced;
 import dev.parvi.persistence.EventStore.Record;
+import dev.parvi.persistence.sql.SqlStore;
+import dev.parvi.protobuf.schema.ListIndex;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,7 +27,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
@@ -149,6 +157,48 @@ abstract class ListConformance extends TimerConformance {
             Comparator<String> byValue = Comparator.comparing(line -> line.substring(0, 1));
             assertThat(found).isSortedAccordingTo(isDescending ? byValue.reversed() : byValue);
         }
+    }
+
+    @Test
+    void totals_count_an_entity_with_several_elements_once() {
+        append("auction/a", 0, "x1", "x2", "y1");
+        append("auction/b", 0, "y1");
+        append("auction/c", 0, "z1");
+        assertThat(count("oneofs")).isEqualTo(2);
+    }
+
+    @Test
+    void totals_in_sql_are_those_of_one_moment() {
+        Assumptions.assumeTrue(store instanceof SqlStore, "this kind of store reads totals in pages");
+        var entities = 6_000;
+        for (var from = 0; from < entities; from += 500)
+            move(from, 500, 0, "y1").join();
+        var isOver = new AtomicBoolean();
+        var moving = CompletableFuture.runAsync(() -> {
+            for (var revision = 1; !isOver.get(); revision++)
+                move(entities - 5, 5, revision, revision % 2 == 0 ? "y1" : "x1").join();
+        });
+        try {
+            for (var n = 0; n < 30; n++) assertThat(count("name")).isEqualTo(entities);
+        } finally {
+            isOver.set(true);
+            moving.join();
+        }
+    }
+
+    private CompletableFuture<Void> move(int from, int entities, long revision, String key) {
+        return CompletableFuture.allOf(IntStream.range(from, from + entities)
+                .mapToObj(n -> store.append(new Append("auction/" + n, revision, "w", List.of(record(key)))))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** A count reads no values, so the fields of any message serve as an index. */
+    private int count(String index) {
+        var list = new ListPlan(
+                ListIndex.parse(Type.getDescriptor(), index), List.of(range("x", ""), range("y", "")), false);
+        return get(lists().totals(INDEX, new TotalsPlan(list, List.of(), null)))
+                .all()
+                .count();
     }
 
     private ListStore lists() {

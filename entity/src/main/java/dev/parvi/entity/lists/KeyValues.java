@@ -9,28 +9,18 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the values in a key, which {@link KeyBytes} has written. */
 final class KeyValues {
     private static final long SIGN = Long.MIN_VALUE;
 
-    private final Map<ListIndex.Field, ByteString> values = new HashMap<>();
+    private final ListIndex index;
+    private final ByteString key;
 
-    private KeyValues() {}
-
-    static KeyValues of(ListIndex index, ByteString key) {
-        var read = new KeyValues();
-        var start = 0;
-        for (var field : index.fields()) {
-            var end = key.byteAt(start) == KeyBytes.MISSING ? start + 1 : endOf(field.last(), key, start + 1);
-            read.values.put(field, key.substring(start, end));
-            start = end;
-        }
-        return read;
+    KeyValues(ListIndex index, ByteString key) {
+        this.index = index;
+        this.key = key;
     }
 
     private static int endOf(FieldDescriptor field, ByteString key, int start) {
@@ -53,7 +43,13 @@ final class KeyValues {
     }
 
     ByteString bytesOf(ListIndex.Field field) {
-        return Objects.requireNonNull(values.get(field));
+        var start = 0;
+        for (var each : index.fields()) {
+            var end = key.byteAt(start) == KeyBytes.MISSING ? start + 1 : endOf(each.last(), key, start + 1);
+            if (each.equals(field)) return key.substring(start, end);
+            start = end;
+        }
+        throw new IllegalArgumentException(field.name() + " is not in the index");
     }
 
     /** Adds floating-point numbers by their shortest decimal form, so that the sum does not depend on the order. */

@@ -3,6 +3,7 @@ package dev.parvi.entity.lists;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.TextFormat;
 import dev.parvi.protobuf.schema.ListIndex;
@@ -83,6 +84,16 @@ class IndexTotalsTest {
         assertThat(totals.all().count()).isEqualTo(2);
         assertThat(totals.all().sums()).containsExactly(BigDecimal.valueOf(6));
         assertThat(totals.groups()).extracting(IndexTotals.Total::count).containsExactly(1, 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"seller, 1000000", "tags, 100000"})
+    void a_scan_of_one_moment_has_a_higher_limit_unless_it_must_remember_entities(String field, int limit) {
+        var list = new ListPlan(ListIndex.parse(STATE, field), List.of(), false);
+        var totals = IndexTotals.ofOneMoment(new TotalsPlan(list, List.of(), null));
+        for (var n = 0; n < limit; n++) totals.add(n, ByteString.EMPTY);
+        assertThat(totals.all().count()).isEqualTo(limit);
+        assertThatThrownBy(() -> totals.add(limit, ByteString.EMPTY)).hasMessageContaining("00,000 entries");
     }
 
     @Test

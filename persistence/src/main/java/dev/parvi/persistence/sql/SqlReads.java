@@ -3,8 +3,10 @@ package dev.parvi.persistence.sql;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.entity.lists.IndexTotals;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.lists.ListRange;
+import dev.parvi.entity.lists.TotalsPlan;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntityListing.EntityPage;
@@ -36,6 +38,7 @@ public abstract class SqlReads {
 
     protected final PreparedStatement findEvents;
     protected final PreparedStatement findSnapshots;
+    protected final PreparedStatement findKeys;
     private final Object store;
     private final boolean verifySnapshots;
     private final PreparedStatement findEntity;
@@ -69,6 +72,8 @@ public abstract class SqlReads {
         findTimersAfter = connection.prepareStatement(timers + "(entity, name) > (?, ?) ORDER BY entity, name LIMIT ?");
         findEntries = connection.prepareStatement(
                 "SELECT list, key FROM list_entry WHERE entity = (SELECT number FROM entity WHERE id = ?)");
+        findKeys = connection.prepareStatement(
+                "SELECT key, entity FROM list_entry WHERE list = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?");
         var listed = "SELECT key, number, id, " + dialect.head + ", deleted FROM list_entry CROSS JOIN entity"
                 + " WHERE list = ? AND number = entity AND ";
         findListed =
@@ -224,6 +229,27 @@ public abstract class SqlReads {
                         ListMerge.Position.of(bytes(rows, 1), rows.getLong(2)),
                         new EntityExtent(text(rows, 3), rows.getLong(4), rows.getLong(5)));
         }
+    }
+
+    /** Returns an empty result if the plan has more entries than the maximum. */
+    final Optional<IndexTotals> totals(long index, TotalsPlan plan, int max) throws SQLException {
+        return inTransaction(() -> {
+            var totals = IndexTotals.ofOneMoment(plan);
+            var left = max;
+            for (var range : plan.list().ranges()) {
+                findKeys.setLong(1, index);
+                findKeys.setBytes(2, range.from().toByteArray());
+                findKeys.setBytes(3, range.to().toByteArray());
+                findKeys.setLong(4, left + 1L);
+                try (var rows = findKeys.executeQuery()) {
+                    while (rows.next()) {
+                        if (left-- == 0) return Optional.empty();
+                        totals.add(rows.getLong(2), bytes(rows, 1));
+                    }
+                }
+            }
+            return Optional.of(totals);
+        });
     }
 
     private static List<Timer> timers(PreparedStatement query) throws SQLException {

@@ -2,8 +2,10 @@ package dev.parvi.persistence.sql;
 
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.lists.IndexTotals;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.lists.ListRange;
+import dev.parvi.entity.lists.TotalsPlan;
 import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventStore;
@@ -28,6 +30,8 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
     private static final long SMALL_TASK_BYTES = 256;
 
     /** For the writers, which use it at the start of each transaction. */
+    private final SqlTotals totals = new SqlTotals();
+
     protected final RosterCheck roster = new RosterCheck();
 
     protected final StoreCounters counters = new StoreCounters();
@@ -231,6 +235,11 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
         public CompletableFuture<ListPage> read(
                 long index, List<ListRange> ranges, boolean isDescending, String cursor, int max) {
             return readers().read(reads -> reads.list(index, ranges, isDescending, cursor, max));
+        }
+
+        @Override
+        public CompletableFuture<IndexTotals> totals(long index, TotalsPlan plan) {
+            return totals.read(readers(), index, plan);
         }
     }
 

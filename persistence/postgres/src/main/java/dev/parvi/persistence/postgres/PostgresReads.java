@@ -26,6 +26,7 @@ final class PostgresReads extends SqlReads {
         this.connection = connection;
         findEvents.setFetchSize(FETCH_SIZE);
         findSnapshots.setFetchSize(1);
+        findKeys.setFetchSize(50 * FETCH_SIZE);
         feed = new PostgresFeed(connection, url, delay, this);
     }
 

@@ -66,7 +66,9 @@ final class Stores {
     static synchronized Config emptied(PostgresServer server, String schema, String... changes) {
         try {
             if (MIGRATED.add(schema)) EventStore.migrate(config(server, schema));
-            else server.execute("TRUNCATE %1$s.entity, %1$s.event, %1$s.snapshot, %1$s.timer".formatted(schema));
+            else
+                server.execute("TRUNCATE %1$s.entity, %1$s.event, %1$s.snapshot, %1$s.timer, %1$s.list_entry"
+                        .formatted(schema));
         } catch (SQLException failure) {
             throw new AssertionError(failure);
         }
