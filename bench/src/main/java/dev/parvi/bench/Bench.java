@@ -1,5 +1,7 @@
 package dev.parvi.bench;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.persistence.EventStore;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -86,6 +89,8 @@ public final class Bench implements Callable<Integer> {
     private final Report report = new Report();
 
     public static void main(String[] arguments) {
+        // Drivers and clients run in this process and log too much by default.
+        if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) root.setLevel(Level.WARN);
         System.exit(new CommandLine(new Bench()).execute(arguments));
     }
 

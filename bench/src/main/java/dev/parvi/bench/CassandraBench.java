@@ -1,7 +1,5 @@
 package dev.parvi.bench;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.bench.WrkRun.Kind;
@@ -18,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -79,8 +76,6 @@ final class CassandraBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        // The drivers run in this process and log too much by default.
-        if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) root.setLevel(Level.WARN);
         var folder = Files.createTempDirectory("parvi-bench");
         // A slow machine must not cause errors. The timeouts of the clients are longer still.
         var patient = CassandraOptions.standard()

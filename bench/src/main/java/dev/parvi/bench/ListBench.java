@@ -162,6 +162,7 @@ final class ListBench implements Callable<Integer> {
             totals.put(
                     "count of twelve hours",
                     () -> "status=STATUS_OPEN&endsAt.before=" + begin.plus(Duration.ofHours(12)));
+            totals.put("count of each status", () -> "groupBy=status");
             lists.forEach((name, query) -> readers.put(name, readersOf(node, "/auction?", query)));
             totals.forEach((name, query) -> readers.put(name, readersOf(node, "/_totals/auction?", query)));
             // Otherwise the first list would be measured on a JVM that still compiles.
@@ -204,6 +205,7 @@ final class ListBench implements Callable<Integer> {
             queries.put(
                     "count of twelve hours",
                     () -> "status = 1 AND ends_at < '" + begin.plus(Duration.ofHours(12)) + "'");
+            queries.put("count of each status", () -> "true GROUP BY status");
             for (var query : queries.entrySet())
                 measure("SQL: " + query.getKey(), reader -> {
                     var statement = server.connect().createStatement();

@@ -8,6 +8,7 @@ import dev.parvi.testkit.ProcessNode.Jvm;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,12 +96,15 @@ final class MeasuredNode implements AutoCloseable {
     /** Counts what the store has of a type. */
     TypeStorage storageOf(String type) throws IOException {
         var size = TypeStorage.newBuilder();
-        JsonFormat.parser()
-                .merge(
-                        TestNode.send("GET", node.managementUrl() + "/retention/" + type, "")
-                                .body(),
-                        size);
-        if (!size.getNext().isEmpty()) System.err.println("only a part of " + type + " was counted");
+        do {
+            var part = TypeStorage.newBuilder();
+            var path = "/retention/" + type + "?cursor=" + URLEncoder.encode(size.getNext(), StandardCharsets.UTF_8);
+            JsonFormat.parser()
+                    .merge(TestNode.send("GET", node.managementUrl() + path, "").body(), part);
+            size.setEvents(size.getEvents() + part.getEvents())
+                    .setBytes(size.getBytes() + part.getBytes())
+                    .setNext(part.getNext());
+        } while (!size.getNext().isEmpty());
         return size.build();
     }
 
