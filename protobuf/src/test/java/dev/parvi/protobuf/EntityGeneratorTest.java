@@ -269,6 +269,41 @@ final class EntityGeneratorTest {
                         + data);
     }
 
+    @Test
+    void a_lock_file_gets_the_state_only_with_retention_and_then_refuses_its_changes(@TempDir Path folder)
+            throws IOException {
+        var lock = Files.createFile(
+                Files.createDirectory(folder.resolve("mistakes")).resolve("good.proto.lock"));
+        var known = new HashMap<>(descriptors());
+        var common = requireNonNull(known.get("mistakes/common.proto")).toBuilder();
+        var field = common.getMessageTypeBuilderList().stream()
+                .filter(type -> type.getName().equals("State"))
+                .findFirst()
+                .orElseThrow()
+                .addFieldBuilder()
+                .setNumber(9)
+                .setType(FieldDescriptorProto.Type.TYPE_INT64);
+        Function<String, String> errorWithField = name -> {
+            field.setName(name);
+            known.put(common.getName(), common.build());
+            return generateParts(known, "lock=" + folder, "mistakes/good.proto").getError();
+        };
+        assertThat(errorWithField.apply("cents")).isEmpty();
+        assertThat(lock).content().doesNotContain("cents");
+
+        var good = requireNonNull(known.get("mistakes/good.proto")).toBuilder();
+        var options = good.getServiceBuilder(0).getOptionsBuilder();
+        options.setExtension(
+                OptionsProto.entity,
+                options.getExtension(OptionsProto.entity).toBuilder()
+                        .setKeep("1h")
+                        .build());
+        known.put(good.getName(), good.build());
+        assertThat(errorWithField.apply("cents")).isEmpty();
+        assertThat(errorWithField.apply("days"))
+                .contains("days of mistakes.common.State has the number 9, which belongs to cents in stored states");
+    }
+
     private static CodeGeneratorResponse generate(String... files) {
         return generateParts("", files);
     }

@@ -4,8 +4,10 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.parvi.transcoding.Binding;
 
-/** Describes a message as a request or response body. It leaves out the binary form, with which generators lose the types of the JSON. */
+/** Describes a message as a request or response body, in JSON and in binary form. */
 final class Bodies {
+    private static final String BINARY = "application/protobuf";
+
     private final HttpContract contract;
     private final Schemas schemas;
     private final Examples examples;
@@ -25,9 +27,9 @@ final class Bodies {
     JsonObject ofRequest(Binding binding) {
         var message = binding.rpc().getInputType();
         var field = binding.bodyField();
-        if (field != null) return ofRequest(json(schemas.of(field), examples.of(field)));
+        if (field != null) return ofRequest(of(field, schemas.of(field)));
         var inPath = binding.pathFields();
-        return ofRequest(json(schemas.without(message, inPath), examples.without(message, inPath)));
+        return ofRequest(of(message, schemas.without(message, inPath), examples.without(message, inPath)));
     }
 
     private JsonObject ofRequest(JsonObject content) {
@@ -38,16 +40,29 @@ final class Bodies {
 
     /** Returns the content of a message by media type. */
     JsonObject of(Descriptor message) {
-        return json(schemas.of(message), examples.of(message));
+        return of(message, schemas.of(message), examples.of(message));
     }
 
     /** Returns the content of a response that consists of one field. */
     JsonObject ofAnswer(FieldDescriptor field) {
-        return json(schemas.ofAnswer(field), examples.of(field));
+        return of(field, schemas.ofAnswer(field));
     }
 
-    private static JsonObject json(JsonObject schema, Object example) {
-        var json = new JsonObject().put("schema", schema).put("example", example);
+    /** Only messages have a binary form. */
+    private JsonObject of(FieldDescriptor field, JsonObject schema) {
+        if (Binding.isMessage(field)) return of(field.getMessageType(), schema, examples.of(field));
+        var json = new JsonObject().put("schema", schema).put("example", examples.of(field));
         return new JsonObject().put("application/json", json);
+    }
+
+    private static JsonObject of(Descriptor message, JsonObject schema, Object example) {
+        var json = new JsonObject().put("schema", schema).put("example", example);
+        var binary = new JsonObject()
+                .put(
+                        "schema",
+                        new JsonObject()
+                                .put("description", message.getFullName() + " in protobuf binary form.")
+                                .put("contentMediaType", BINARY));
+        return new JsonObject().put("application/json", json).put(BINARY, binary);
     }
 }

@@ -108,7 +108,7 @@ class ChosenPathsTest {
         assertThat(whole.at("/content/application~1json/example").has("label")).isFalse();
         assertThat(list.at("/requestBody/content/application~1json/schema/type").asText())
                 .isEqualTo("array");
-
+        assertThat(list.at("/requestBody/content").has("application/protobuf")).isFalse();
         assertThat(PATHS.path("/v1/{segment_2}/sales/{id}/{good.name}:all")
                         .path("delete")
                         .has("requestBody"))
@@ -126,5 +126,7 @@ class ChosenPathsTest {
         assertThat(read().at("/components/schemas/parvi.openapi.test.Sold.change-alone/anyOf/1/type")
                         .asText())
                 .isEqualTo("null");
+        assertThat(change.has("application/protobuf")).isFalse();
+        assertThat(good.has("application/protobuf")).isTrue();
     }
 }

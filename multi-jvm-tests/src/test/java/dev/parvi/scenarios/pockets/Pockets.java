@@ -22,11 +22,14 @@ public final class Pockets {
 
     /** Returns the arguments of {@code parvi run} for a jar that only names the classes, which are on the class path. */
     public static List<String> arguments(Path folder) throws IOException {
+        return arguments(folder, List.of(Pocket.class, Visit.class, Profile.class));
+    }
+
+    public static List<String> arguments(Path folder, List<Class<?>> entities) throws IOException {
         var jars = Files.createDirectories(folder.resolve("jars"));
         try (var jar = new JarOutputStream(Files.newOutputStream(jars.resolve("pockets.jar")))) {
             jar.putNextEntry(new JarEntry("META-INF/services/" + Entity.class.getName()));
-            for (var entity : List.of(Pocket.class, Visit.class, Profile.class))
-                jar.write((entity.getName() + "\n").getBytes(StandardCharsets.UTF_8));
+            for (var entity : entities) jar.write((entity.getName() + "\n").getBytes(StandardCharsets.UTF_8));
         }
         return List.of("--entities", jars.toString(), "--set=parvi.sharding.snapshot-every=2");
     }
