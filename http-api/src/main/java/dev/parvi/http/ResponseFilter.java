@@ -1,12 +1,16 @@
 package dev.parvi.http;
 
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
 
 /** Applies compression, CORS headers and connection handling to every response, just before it is sent. */
 final class ResponseFilter {
+    /** Events, lists, live values and totals. */
+    private static final Pattern STREAM_PATH = Pattern.compile(".*/events|(/_totals)?/[^/]+");
+
     /** The retry delay of streams on a leaving node. It is short, because other nodes already serve. */
     private static final long RETRY_ELSEWHERE_MILLIS = 200;
 
@@ -56,6 +60,7 @@ final class ResponseFilter {
     private static boolean isToBeStreamed(HttpRequest request, HttpResponse response) {
         return request.method().value().equals("GET")
                 && RequestHead.single(request, "accept").equalsIgnoreCase("text/event-stream")
+                && STREAM_PATH.matcher(request.uri().path().toString()).matches()
                 && response.getHeader("Retry-After").isPresent();
     }
 

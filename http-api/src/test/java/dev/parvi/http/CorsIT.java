@@ -111,7 +111,7 @@ class CorsIT {
                     .containsEntry(
                             "access-control-expose-headers",
                             List.of(
-                                    "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Possibly-Outdated, Retry-After, Unreadable-Fields"));
+                                    "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Parvi-Revision, Possibly-Outdated, Retry-After, Unreadable-Fields"));
             assertThat(answer.headers().allValues("vary")).contains("Origin");
         }
     }

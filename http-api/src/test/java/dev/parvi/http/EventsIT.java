@@ -191,7 +191,8 @@ final class EventsIT {
             for (var path : List.of("/wallet/a/deposit", "/wallet/a/events"))
                 assertThat(server.post(path, "{}", AS_STREAM).statusCode()).isEqualTo(429);
             assertThat(server.get("/wallet/a", AS_STREAM).statusCode()).isEqualTo(429);
-            assertThat(server.get("/wallet/a/events", AS_STREAM).body()).contains("too-many-requests", "\nretry: ");
+            for (var path : List.of("/wallet/a/events", "/_live?watch=/wallet/a"))
+                assertThat(server.get(path, AS_STREAM).body()).contains("too-many-requests", "\nretry: ");
         }
     }
 

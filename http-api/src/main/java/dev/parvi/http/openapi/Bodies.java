@@ -29,7 +29,7 @@ final class Bodies {
         var field = binding.bodyField();
         if (field != null) return ofRequest(of(field, schemas.of(field)));
         var inPath = binding.pathFields();
-        return ofRequest(of(message, schemas.without(message, inPath), examples.without(message, inPath)));
+        return ofRequest(inBothForms(schemas.without(message, inPath), examples.without(message, inPath)));
     }
 
     private JsonObject ofRequest(JsonObject content) {
@@ -40,7 +40,7 @@ final class Bodies {
 
     /** Returns the content of a message by media type. */
     JsonObject of(Descriptor message) {
-        return of(message, schemas.of(message), examples.of(message));
+        return inBothForms(schemas.of(message), examples.of(message));
     }
 
     /** Returns the content of a response that consists of one field. */
@@ -50,19 +50,14 @@ final class Bodies {
 
     /** Only messages have a binary form. */
     private JsonObject of(FieldDescriptor field, JsonObject schema) {
-        if (Binding.isMessage(field)) return of(field.getMessageType(), schema, examples.of(field));
+        if (Binding.isMessage(field)) return inBothForms(schema, examples.of(field));
         var json = new JsonObject().put("schema", schema).put("example", examples.of(field));
         return new JsonObject().put("application/json", json);
     }
 
-    private static JsonObject of(Descriptor message, JsonObject schema, Object example) {
+    /** Both forms have the same schema, because generators for TypeScript join them to one type. */
+    private static JsonObject inBothForms(JsonObject schema, Object example) {
         var json = new JsonObject().put("schema", schema).put("example", example);
-        var binary = new JsonObject()
-                .put(
-                        "schema",
-                        new JsonObject()
-                                .put("description", message.getFullName() + " in protobuf binary form.")
-                                .put("contentMediaType", BINARY));
-        return new JsonObject().put("application/json", json).put(BINARY, binary);
+        return new JsonObject().put("application/json", json).put(BINARY, new JsonObject().put("schema", schema));
     }
 }

@@ -127,6 +127,7 @@ final class ListPaths {
                         .put("required", List.of("watch")));
         var stream = new JsonObject()
                 .put("description", "Server-sent events with this JSON as `data`.")
+                .put("headers", responses.ofLookup())
                 .put("content", new JsonObject().put("text/event-stream", new JsonObject().put("schema", update)));
         paths.put(
                 "/_live",

@@ -248,7 +248,7 @@ class OpenApiTest {
         assertThat(names(operation("browse", "post").path("responses")))
                 .containsExactly("200", "400", "413", "422", "503");
         assertThat(names(operation("browse", "get").at("/responses/200/content")))
-                .containsExactly("application/json");
+                .containsExactly("application/json", "application/protobuf");
         assertThat(names(DOCUMENT.at("/components/responses/Problem503/headers")))
                 .containsExactly("Cache-Control", "Idempotency-Key", "Retry-After");
         assertThat(DOCUMENT.at("/components/responses/Problem422/description").asText())
