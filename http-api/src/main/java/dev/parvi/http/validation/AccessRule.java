@@ -91,8 +91,14 @@ public final class AccessRule {
             return new AccessRule(
                     text, Cel.RUNTIME.createProgram(tree), hasLoops ? elementsMax : Integer.MAX_VALUE, used);
         } catch (CelValidationException | CelEvaluationException invalid) {
-            throw new IllegalArgumentException(
-                    "the access rule of " + location + " is invalid: " + invalid.getMessage(), invalid);
+            var why = String.valueOf(invalid.getMessage());
+            if (why.contains("undeclared reference to 'filter'"))
+                why = "filter has only indexed fields, and only in the rule list; here it has "
+                        + scope.filters().stream()
+                                .map(ListIndex.Field::name)
+                                .distinct()
+                                .toList();
+            throw new IllegalArgumentException("the access rule of " + location + " is invalid: " + why, invalid);
         }
     }
 

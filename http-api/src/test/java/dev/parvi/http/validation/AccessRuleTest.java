@@ -82,6 +82,7 @@ class AccessRuleTest {
             quoteCharacter = '`',
             value = {
                 "principal.name == id ; undeclared reference",
+                "filter.ridr == principal.id ; filter has only indexed fields",
                 "principal.id = id ; not a valid expression",
                 "request.nothing == 1 ; undefined field 'nothing'",
                 "principal.id ; expected type 'bool'",
