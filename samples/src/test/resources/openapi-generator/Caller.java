@@ -38,7 +38,7 @@ public final class Caller implements Function<String, List<String>> {
         var forty = new BankV1DepositRequest().amount("40");
         results.add("deposit " + accounts.accountDeposit("alice", "k1", null, null, null, forty).getBalance());
         results.add("retry " + accounts.accountDeposit("alice", "k1", null, null, null, forty).getBalance());
-        results.add("balance " + accounts.account("alice", null, null, null, null).getBalance());
+        results.add("balance " + accounts.account("alice", null, null, null, null, null).getBalance());
         var outcome = accounts.accountCommandsKey("alice", "k1", null);
         results.add("outcome " + outcome.getMethod() + " of " + outcome.getReply().getBalance());
         var event = accounts.accountEvents("alice", 0, false, 10, null, null).getEvents().get(0);
@@ -54,7 +54,7 @@ public final class Caller implements Function<String, List<String>> {
     }
 
     private static void useRoom(ApiClient client, List<String> results) throws Exception {
-        var free = new RoomApi(client).roomAvailability("r1", null, null, null, null, "2026-06-30", 2);
+        var free = new RoomApi(client).roomAvailability("r1", null, null, null, null, "2026-06-30", 2, null);
         results.add("free " + free.getNights());
     }
 
