@@ -24,7 +24,7 @@ public final class TypeAccess {
         var hasRules = !options.equals(AccessOptions.getDefaultInstance())
                 || type.service().getMethods().stream()
                         .anyMatch(rpc -> rpc.getOptions().hasExtension(OptionsProto.allow));
-        this.unset = hasRules ? AccessRule.NOBODY : AccessRule.SIGNED_IN;
+        this.unset = hasRules ? AccessRule.CLOSED : AccessRule.SIGNED_IN;
     }
 
     /** Returns the rule of an rpc or of the deletion. */

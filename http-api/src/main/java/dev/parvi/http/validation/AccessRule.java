@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class AccessRule {
     /** Permits every authenticated principal. */
     public static final AccessRule SIGNED_IN = new AccessRule("", null, Integer.MAX_VALUE, Set.of());
-    /** Permits nobody. */
-    public static final AccessRule NOBODY = new AccessRule("false", null, Integer.MAX_VALUE, Set.of());
+    /** Permits no caller. */
+    public static final AccessRule CLOSED = new AccessRule("false", null, Integer.MAX_VALUE, Set.of());
 
     /** Leaves the decision to other rules. */
     public static final AccessRule OPEN = new AccessRule("true", null, Integer.MAX_VALUE, Set.of());
@@ -80,7 +80,7 @@ public final class AccessRule {
      */
     public static AccessRule of(String expression, String location, Scope scope, int elementsMax) {
         var text = expression.strip();
-        if (text.equals(EVERYBODY) || text.equals(NOBODY.expression))
+        if (text.equals(EVERYBODY) || text.equals(CLOSED.expression))
             return new AccessRule(text, null, elementsMax, Set.of());
         var hasLoops = CelLoopLimit.of(List.of(text), location) == CelLoopLimit.SOME;
         try {

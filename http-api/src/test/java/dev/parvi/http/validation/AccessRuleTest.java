@@ -73,7 +73,7 @@ class AccessRuleTest {
                 .isFalse();
         assertThat(AccessRule.SIGNED_IN.permits(ALICE, "alice", null)).isTrue();
         assertThat(rule("false").permits(ALICE, "alice", REQUEST)).isFalse();
-        assertThat(AccessRule.NOBODY.permits(ALICE, "alice", null)).isFalse();
+        assertThat(AccessRule.CLOSED.permits(ALICE, "alice", null)).isFalse();
     }
 
     @ParameterizedTest
