@@ -145,60 +145,32 @@ public record EntityCommand(
 
     /** Returns the command with another key. */
     public EntityCommand withKey(String key, boolean isFresh) {
-        return copy(key, isFresh, deadline, trace, notBefore, origin);
+        return copy(key, isFresh, deadline, trace, notBefore, origin, keyTime, roles);
     }
 
     public EntityCommand withDeadline(Instant time) {
-        return copy(idempotencyKey, keyIsFresh, time, trace, notBefore, origin);
+        return copy(idempotencyKey, keyIsFresh, time, trace, notBefore, origin, keyTime, roles);
     }
 
     public EntityCommand withTrace(String traceparent) {
-        return copy(idempotencyKey, keyIsFresh, deadline, traceparent, notBefore, origin);
+        return copy(idempotencyKey, keyIsFresh, deadline, traceparent, notBefore, origin, keyTime, roles);
     }
 
     /** Returns the command as one that was scheduled for this time. */
     public EntityCommand withNotBefore(Instant time) {
-        return copy(idempotencyKey, keyIsFresh, deadline, trace, time, origin);
+        return copy(idempotencyKey, keyIsFresh, deadline, trace, time, origin, keyTime, roles);
     }
 
     public EntityCommand withOrigin(Origin sender) {
-        return copy(idempotencyKey, keyIsFresh, deadline, trace, notBefore, sender);
+        return copy(idempotencyKey, keyIsFresh, deadline, trace, notBefore, sender, keyTime, roles);
     }
 
     public EntityCommand withKeyTime(Instant time) {
-        return new EntityCommand(
-                type,
-                id,
-                method,
-                request,
-                idempotencyKey,
-                keyIsFresh,
-                expectedRevision,
-                deadline,
-                principal,
-                trace,
-                notBefore,
-                origin,
-                time,
-                roles);
+        return copy(idempotencyKey, keyIsFresh, deadline, trace, notBefore, origin, time, roles);
     }
 
     public EntityCommand withRoles(List<String> ofPrincipal) {
-        return new EntityCommand(
-                type,
-                id,
-                method,
-                request,
-                idempotencyKey,
-                keyIsFresh,
-                expectedRevision,
-                deadline,
-                principal,
-                trace,
-                notBefore,
-                origin,
-                keyTime,
-                ofPrincipal);
+        return copy(idempotencyKey, keyIsFresh, deadline, trace, notBefore, origin, keyTime, ofPrincipal);
     }
 
     /** Returns another query of the same caller to the same entity, at any revision. */
@@ -218,7 +190,14 @@ public record EntityCommand(
     }
 
     private EntityCommand copy(
-            String key, boolean isFresh, Instant until, String traceparent, Instant from, Origin sender) {
+            String key,
+            boolean isFresh,
+            Instant until,
+            String traceparent,
+            Instant from,
+            Origin sender,
+            Instant ofKey,
+            List<String> ofPrincipal) {
         return new EntityCommand(
                 type,
                 id,
@@ -232,7 +211,7 @@ public record EntityCommand(
                 traceparent,
                 from,
                 sender,
-                keyTime,
-                roles);
+                ofKey,
+                ofPrincipal);
     }
 }
