@@ -17,7 +17,6 @@ import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventLog.Fenced;
 import dev.parvi.persistence.EventStore.Record;
-import dev.parvi.persistence.sql.SqlStore;
 import dev.parvi.protobuf.schema.ListIndex;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,11 +26,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** The part of the conformance suite for indexes. */
@@ -66,7 +61,7 @@ abstract class ListConformance extends TimerConformance {
     @Test
     void the_last_event_of_an_append_determines_the_entries() {
         var lists = lists();
-        var records = List.of(record("x1"), record("x2"), new Record(ByteString.copyFromUtf8("none"), ""));
+        var records = List.of(indexed("x1"), indexed("x2"), new Record(ByteString.copyFromUtf8("none"), ""));
         get(store.append(new Append("auction/a", 0, "w", records)));
         assertThat(get(lists.of("auction/a"))).isEqualTo(entries("x2"));
     }
@@ -76,7 +71,7 @@ abstract class ListConformance extends TimerConformance {
     void a_fenced_append_of_several_events_changes_no_entries() {
         var lists = lists();
         append("auction/a", 0, "x1");
-        var stale = List.of(record("x1"), record("x1"), record("x2"));
+        var stale = List.of(indexed("x1"), indexed("x1"), indexed("x2"));
         assertThat(get(store.append(new Append("auction/a", 0, "stale", stale))))
                 .isEqualTo(new Fenced(1));
         for (var revision = 1; revision < 5; revision++)
@@ -91,7 +86,7 @@ abstract class ListConformance extends TimerConformance {
     void a_fenced_append_changes_no_entries() {
         var lists = lists();
         append("auction/a", 0, "x1");
-        assertThat(get(store.append(new Append("auction/a", 0, "stale", List.of(record("x2"))))))
+        assertThat(get(store.append(new Append("auction/a", 0, "stale", List.of(indexed("x2"))))))
                 .isEqualTo(new Fenced(1));
         assertThat(get(lists.of("auction/a"))).isEqualTo(entries("x1"));
     }
@@ -167,33 +162,8 @@ abstract class ListConformance extends TimerConformance {
         assertThat(count("oneofs")).isEqualTo(2);
     }
 
-    @Test
-    void totals_in_sql_are_those_of_one_moment() {
-        Assumptions.assumeTrue(store instanceof SqlStore, "this kind of store reads totals in pages");
-        var entities = 6_000;
-        for (var from = 0; from < entities; from += 500)
-            move(from, 500, 0, "y1").join();
-        var isOver = new AtomicBoolean();
-        var moving = CompletableFuture.runAsync(() -> {
-            for (var revision = 1; !isOver.get(); revision++)
-                move(entities - 5, 5, revision, revision % 2 == 0 ? "y1" : "x1").join();
-        });
-        try {
-            for (var n = 0; n < 30; n++) assertThat(count("name")).isEqualTo(entities);
-        } finally {
-            isOver.set(true);
-            moving.join();
-        }
-    }
-
-    private CompletableFuture<Void> move(int from, int entities, long revision, String key) {
-        return CompletableFuture.allOf(IntStream.range(from, from + entities)
-                .mapToObj(n -> store.append(new Append("auction/" + n, revision, "w", List.of(record(key)))))
-                .toArray(CompletableFuture<?>[]::new));
-    }
-
     /** A count reads no values, so the fields of any message serve as an index. */
-    private int count(String index) {
+    final int count(String index) {
         var list = new ListPlan(
                 ListIndex.parse(Type.getDescriptor(), index), List.of(range("x", ""), range("y", "")), false);
         return get(lists().totals(INDEX, new TotalsPlan(list, List.of(), null)))
@@ -202,16 +172,15 @@ abstract class ListConformance extends TimerConformance {
     }
 
     private ListStore lists() {
-        Assumptions.assumeTrue(store.lists().isPresent(), "this kind of store has no indexes");
         return store.lists().orElseThrow();
     }
 
     private void append(String entity, long expectedRevision, String... keys) {
-        assertThat(get(store.append(new Append(entity, expectedRevision, "w", List.of(record(keys))))))
+        assertThat(get(store.append(new Append(entity, expectedRevision, "w", List.of(indexed(keys))))))
                 .isEqualTo(new Appended(expectedRevision + 1));
     }
 
-    private static Record record(String... keys) {
+    static Record indexed(String... keys) {
         return new Record(ByteString.copyFromUtf8("event"), "", entries(keys));
     }
 

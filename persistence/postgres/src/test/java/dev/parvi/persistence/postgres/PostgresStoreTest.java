@@ -16,8 +16,8 @@ import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventLog.Fenced;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.EventStoreConformance;
 import dev.parvi.persistence.RemovedMember;
+import dev.parvi.persistence.SqlStoreConformance;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.servers.postgres.PostgresServer;
@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-final class PostgresStoreTest extends EventStoreConformance {
+final class PostgresStoreTest extends SqlStoreConformance {
     private final PostgresServer server = Stores.shared();
 
     @Override

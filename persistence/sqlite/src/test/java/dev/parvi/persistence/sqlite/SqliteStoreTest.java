@@ -13,10 +13,10 @@ import dev.parvi.persistence.EventLog.Fenced;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
-import dev.parvi.persistence.EventStoreConformance;
 import dev.parvi.persistence.FeedReader;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.RemovedMember;
+import dev.parvi.persistence.SqlStoreConformance;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.StoreSettings;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the conformance suite with a file, and tests errors that only files can have. */
-final class SqliteStoreTest extends EventStoreConformance {
+final class SqliteStoreTest extends SqlStoreConformance {
     @TempDir
     Path folder = Path.of("");
 
