@@ -8,6 +8,9 @@ import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.cluster.StoreOwnership;
 import dev.parvi.runtime.code.StoredSchemas;
 import dev.parvi.runtime.config.StartFailure;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
@@ -18,6 +21,9 @@ import org.apache.pekko.actor.ActorSystem;
  * @param unservedTypes as in {@link dev.parvi.runtime.management.NodeComponents}
  */
 record OpenedStore(Map<String, String> unservedTypes, boolean hasIndexes) {
+    /** Nodes that start together compete for the same records, so a write may time out on a store that is available. */
+    private static final Duration RETRIES_MIN = Duration.ofSeconds(30);
+
     /** Connects to the store. Throws {@link StartFailure} if that is impossible. */
     static EventStore connect(ActorSystem system) {
         return orRefuseStart(() -> EventStoreExtension.of(system).store());
@@ -25,12 +31,12 @@ record OpenedStore(Map<String, String> unservedTypes, boolean hasIndexes) {
 
     /** Claims and checks a primary, and declares the indexes. Throws {@link StartFailure} if the node cannot use it. */
     static OpenedStore open(EventStore store, AllSettings all, MemberDirectory directory, ServedCode code) {
-        var timeout = all.persistence().giveUpAfter();
+        var timeout = Collections.max(List.of(all.persistence().giveUpAfter(), RETRIES_MIN));
         StoreOwnership.require(store, all.node(), directory, timeout);
         var unserved =
                 StoredSchemas.require(store, code.types(), code.consumers(), code.connectors(), all.node(), timeout);
-        var hasIndexes =
-                orRefuseStart(() -> store.lists().isPresent() && StoredIndexes.declare(store, code.entities()));
+        var hasIndexes = orRefuseStart(() -> store.lists().isPresent()
+                && UnusableStore.retryFor(() -> StoredIndexes.declare(store, code.entities()), timeout));
         return new OpenedStore(unserved, hasIndexes);
     }
 
