@@ -24,6 +24,7 @@ final class ShopProcess implements AutoCloseable {
     private final Process process;
     private final Path log;
     private String url = "";
+    private volatile boolean isStopping;
 
     private ShopProcess(Process process, Path log) {
         this.process = process;
@@ -81,11 +82,21 @@ final class ShopProcess implements AutoCloseable {
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        return http.send(request.timeout(LIMIT).build(), BodyHandlers.ofString());
+        var response = http.send(request.timeout(LIMIT).build(), BodyHandlers.ofString());
+        if (isStopping && isRefusalOfTomcat(response)) throw new IOException("Tomcat has closed the connection");
+        return response;
+    }
+
+    /** If Tomcat pauses while it reads the first line of a request, it skips the headers, and then refuses the request as invalid. */
+    private static boolean isRefusalOfTomcat(HttpResponse<String> response) {
+        return response.statusCode() == 400
+                && response.headers().allValues("Connection").contains("close")
+                && response.body().startsWith("<!doctype html>");
     }
 
     /** Sends SIGTERM, and returns whether the process has ended in time. */
     boolean terminate() throws InterruptedException {
+        isStopping = true;
         process.destroy();
         return process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
