@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The part of the conformance suite for indexes. */
@@ -162,6 +164,27 @@ abstract class ListConformance extends TimerConformance {
         assertThat(count("oneofs")).isEqualTo(2);
     }
 
+    @Test
+    void totals_count_entities_that_move_to_a_range_that_was_already_read() {
+        var entities = 100;
+        get(move(0, entities, 0, "y1"));
+        var moving = CompletableFuture.runAsync(() -> {
+            for (var n = 0; n < entities; n++) get(move(n, 1, 1, "x1"));
+        });
+        try {
+            do assertThat(count("name")).isEqualTo(entities);
+            while (!moving.isDone());
+        } finally {
+            moving.join();
+        }
+    }
+
+    final CompletableFuture<Void> move(int from, int entities, long revision, String key) {
+        return CompletableFuture.allOf(IntStream.range(from, from + entities)
+                .mapToObj(n -> store.append(new Append("auction/" + n, revision, "w", List.of(indexed(key)))))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
     /** A count reads no values, so the fields of any message serve as an index. */
     final int count(String index) {
         var list = new ListPlan(
@@ -180,7 +203,7 @@ abstract class ListConformance extends TimerConformance {
                 .isEqualTo(new Appended(expectedRevision + 1));
     }
 
-    static Record indexed(String... keys) {
+    private static Record indexed(String... keys) {
         return new Record(ByteString.copyFromUtf8("event"), "", entries(keys));
     }
 

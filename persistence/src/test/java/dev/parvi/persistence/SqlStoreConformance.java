@@ -2,11 +2,8 @@ package dev.parvi.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.persistence.EventLog.Append;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The conformance suite with what only stores in a SQL database guarantee. */
@@ -27,11 +24,5 @@ public abstract class SqlStoreConformance extends EventStoreConformance {
             isOver.set(true);
             moving.join();
         }
-    }
-
-    private CompletableFuture<Void> move(int from, int entities, long revision, String key) {
-        return CompletableFuture.allOf(IntStream.range(from, from + entities)
-                .mapToObj(n -> store.append(new Append("auction/" + n, revision, "w", List.of(indexed(key)))))
-                .toArray(CompletableFuture<?>[]::new));
     }
 }

@@ -19,7 +19,7 @@ public final class IndexTotals {
     public static final int GROUPS_MAX = 1_000;
 
     /** Limits the memory for the entities that were counted. */
-    public static final int REMEMBERED_MAX = 100_000;
+    private static final int REMEMBERED_MAX = 100_000;
 
     /** Takes about a second. */
     private static final int ENTRIES_MAX = 1_000_000;

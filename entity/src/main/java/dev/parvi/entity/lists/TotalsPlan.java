@@ -1,5 +1,6 @@
 package dev.parvi.entity.lists;
 
+import com.google.protobuf.ByteString;
 import dev.parvi.protobuf.schema.ListIndex;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,4 +10,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param groupBy the field whose values have totals of their own, or null
  */
-public record TotalsPlan(ListPlan list, List<ListIndex.Field> sums, ListIndex.@Nullable Field groupBy) {}
+public record TotalsPlan(ListPlan list, List<ListIndex.Field> sums, ListIndex.@Nullable Field groupBy) {
+    /** Returns whether an entry with this key counts. */
+    public boolean contains(ByteString key) {
+        var order = ByteString.unsignedLexicographicalComparator();
+        return list.ranges().stream()
+                .anyMatch(range -> order.compare(range.from(), key) <= 0 && order.compare(key, range.to()) < 0);
+    }
+}

@@ -1,7 +1,9 @@
 package dev.parvi.persistence.memory;
 
+import dev.parvi.entity.lists.IndexTotals;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.lists.ListRange;
+import dev.parvi.entity.lists.TotalsPlan;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.ListMerge;
 import dev.parvi.persistence.ListMerge.Position;
@@ -53,6 +55,14 @@ final class InMemoryLists {
                     .forEach(row -> merge.add(range, row.getKey(), extents.apply(row.getValue())));
         }
         return ListPage.of(merge.page(), merge.next());
+    }
+
+    IndexTotals totals(long index, TotalsPlan plan) {
+        var totals = IndexTotals.ofOneMoment(plan);
+        indexes.getOrDefault(index, new TreeMap<>(Position.ORDER)).forEach((position, entity) -> {
+            if (plan.contains(position.key())) totals.add(entity, position.key());
+        });
+        return totals;
     }
 
     private TreeMap<Position, String> index(ListEntry entry) {

@@ -3,8 +3,11 @@ package dev.parvi.persistence.memory;
 import com.typesafe.config.Config;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.lists.IndexTotals;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.lists.ListRange;
+import dev.parvi.entity.lists.TotalsPlan;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;
 import dev.parvi.persistence.PersistenceSettings;
@@ -205,6 +208,11 @@ public final class InMemoryStore implements EventStore {
                     long index, List<ListRange> ranges, boolean isDescending, String cursor, int max) {
                 return answer(() -> lists.read(index, ranges, isDescending, cursor, max, id -> kept(id).extent(id)));
             }
+
+            @Override
+            public CompletableFuture<IndexTotals> totals(long index, TotalsPlan plan) {
+                return answer(() -> lists.totals(index, plan));
+            }
         });
     }
 
@@ -229,8 +237,8 @@ public final class InMemoryStore implements EventStore {
         if (closed) return CompletableFuture.failedFuture(new NotServing("the store is closed"));
         try {
             return CompletableFuture.completedFuture(work.get());
-        } catch (LostCursor lost) {
-            return CompletableFuture.failedFuture(lost);
+        } catch (LostCursor | Rejection refused) {
+            return CompletableFuture.failedFuture(refused);
         }
     }
 

@@ -3,8 +3,13 @@ package dev.parvi.persistence.cassandra;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.google.protobuf.ByteString;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.lists.IndexTotals;
 import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.entity.lists.ListRange;
+import dev.parvi.entity.lists.TotalsPlan;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
@@ -95,7 +100,7 @@ final class Lists implements ListStore {
 
     private void onAppended(String entity, Newest before, Version next) {
         versions.onAppended(entity, next);
-        inBackground(entity, retire(entity, before.versions(), before.counting(), next));
+        var unused = ignoringFailure(entity, retire(entity, before.versions(), before.counting(), next));
     }
 
     private CompletableFuture<?> addEntries(String entity, Version version) {
@@ -190,10 +195,12 @@ final class Lists implements ListStore {
                         : CompletableFuture.completedFuture(false));
     }
 
-    /** Each entry needs three reads. */
     @Override
-    public int totalsMax() {
-        return 5_000;
+    public CompletableFuture<IndexTotals> totals(long index, TotalsPlan plan) {
+        return contract(new TotalsScan(requests, cql, index, plan)
+                .run((entity, found) -> versions.forList(entity)
+                        .thenCompose(newest -> Futures.inTurn(found, entry -> removeIfObsolete(entity, entry, newest))
+                                .thenApply(removed -> newest.entries()))));
     }
 
     @Override
@@ -255,38 +262,40 @@ final class Lists implements ListStore {
                     .map(range -> new ListEntry(entry.index(), range.prefix().concat(key)))
                     .anyMatch(newest.entries()::contains);
             if (isListed) return Optional.of(newest.extent());
-            // An index build of an earlier release may have a later timestamp than an append that is running.
-            var isPending = newest.versions().stream()
-                    .anyMatch(version -> version.revision() > newest.extent().head()
-                            && version.entries().contains(entry));
-            newest.counting()
-                    .filter(counting -> !isPending)
-                    .ifPresent(counting -> inBackground(entity, remove(entity, entry, counting)));
+            var unused = removeIfObsolete(entity, entry, newest);
             return Optional.empty();
         });
     }
 
-    private CompletableFuture<?> remove(String entity, ListEntry entry, Version counting) {
-        return versions.isProven(entity, counting)
-                .thenCompose(isProven -> isProven
-                        ? requests.send(cql.remove(entity, entry, counting.time()))
-                        : CompletableFuture.completedFuture(null));
+    private CompletableFuture<Void> removeIfObsolete(String entity, ListEntry entry, Newest newest) {
+        // An index build of an earlier release may have a later timestamp than an append that is running.
+        var isPending = newest.versions().stream()
+                .anyMatch(version -> version.revision() > newest.extent().head()
+                        && version.entries().contains(entry));
+        var counting = newest.counting().orElse(null);
+        if (counting == null || isPending || counting.entries().contains(entry)) return Futures.done();
+        return ignoringFailure(
+                entity,
+                versions.isProven(entity, counting)
+                        .thenCompose(isProven -> isProven
+                                ? requests.send(cql.remove(entity, entry, counting.time()))
+                                : CompletableFuture.completedFuture(null)));
     }
 
     private CompletableFuture<?> sendAll(Stream<Statement<?>> statements) {
         return CompletableFuture.allOf(statements.map(requests::send).toArray(CompletableFuture[]::new));
     }
 
-    private static void inBackground(String entity, CompletableFuture<?> deletion) {
-        var unused = deletion.exceptionally(failure -> {
+    private static CompletableFuture<Void> ignoringFailure(String entity, CompletableFuture<?> deletion) {
+        return deletion.thenRun(() -> {}).exceptionally(failure -> {
             LOG.debug("obsolete entries of {} remain until a list finds them", entity, failure);
             return null;
         });
     }
 
     private static <T> CompletableFuture<T> contract(CompletableFuture<T> result) {
-        return result.exceptionallyCompose(
-                failure -> CompletableFuture.failedFuture(RequestFailure.toContract(failure)));
+        return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                Failures.cause(failure) instanceof Rejection tooLarge ? tooLarge : RequestFailure.toContract(failure)));
     }
 
     /** The part of a range that is in one partition. */

@@ -3,26 +3,36 @@ package dev.parvi.persistence.cassandra;
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Type;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Rejection;
 import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.entity.lists.ListPlan;
 import dev.parvi.entity.lists.ListRange;
+import dev.parvi.entity.lists.TotalsPlan;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventLog.Fenced;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Record;
+import dev.parvi.protobuf.schema.ListIndex;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests lists when a node ends between an event and its entries, or has a wrong clock. */
@@ -85,6 +95,46 @@ final class ListsIT {
             awaitRows("list_entry", 1);
             append(store, 1, "x");
             assertThat(list(store, "x")).containsExactly("auction/a");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void totals_refuse_too_many_entries_and_delete_the_obsolete_ones() {
+        var range = new ListRange(ByteString.EMPTY, ByteString.copyFromUtf8("x"), ByteString.copyFromUtf8("z"));
+        var plan = new TotalsPlan(
+                new ListPlan(ListIndex.parse(Type.getDescriptor(), "name"), List.of(range), false), List.of(), null);
+        try (var store = open(Clocks.SYSTEM)) {
+            append(store, 0, "y");
+            var insert = "INSERT INTO " + keyspace() + ".list_entry(list, slice, key, entity) VALUES (" + INDEX + ", "
+                    + Math.floorMod("auction/a".hashCode(), ListCql.SLICES)
+                    + ", 0x78%04x, 'auction/a') USING TIMESTAMP 1;";
+            for (var from = 0; from <= 10_000; from += 100)
+                OneNode.execute(IntStream.range(from, from + 100)
+                        .mapToObj(insert::formatted)
+                        .collect(Collectors.joining("", "BEGIN UNLOGGED BATCH ", "APPLY BATCH")));
+            var lists = store.lists().orElseThrow();
+
+            assertThatThrownBy(() -> lists.totals(INDEX, plan).join())
+                    .cause()
+                    .isInstanceOf(NotServing.class)
+                    .hasMessageContaining("obsolete");
+            assertThat(get(lists.totals(INDEX, plan)).all().count()).isEqualTo(1);
+
+            for (var n = 0; n < 100; n++) {
+                var entries = IntStream.range(0, 50)
+                        .mapToObj(value -> new ListEntry(INDEX, ByteString.copyFromUtf8("y" + value)))
+                        .collect(Collectors.toSet());
+                get(store.append(new Append(
+                        "auction/" + n,
+                        0,
+                        "owner",
+                        List.of(new Record(ByteString.copyFromUtf8("event"), "", entries)))));
+            }
+            assertThatThrownBy(() -> lists.totals(INDEX, plan).join())
+                    .cause()
+                    .isInstanceOf(Rejection.class)
+                    .hasMessageContaining("5,000");
         }
     }
 
