@@ -196,8 +196,10 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     /** Returns the outcome of the earlier command with the same key. */
     public CommandOutcome recall(EntityCommand command, OutcomeRecord known) {
         // The reply waits for its erasure. Only a consumer still needs it.
-        var isErased = !command.hasFinalOutcome() && Generations.stored(known.getRevision()) < forgotten();
-        return recorded(command, isErased ? OutcomeRecords.expired(command) : known);
+        var isErased = Generations.stored(known.getRevision()) < forgotten();
+        if (command.origin().isWebhook() && (isErased || isDeleted()))
+            return recorded(command, OutcomeRecords.erased(known));
+        return recorded(command, isErased && !command.hasFinalOutcome() ? OutcomeRecords.expired(command) : known);
     }
 
     /** Returns the stored outcome for the key of this command, for callers that have no pipeline. */

@@ -18,6 +18,8 @@ public record Origin(String name) {
     /** Names of consumers do not start with it. */
     private static final String CONNECTOR = ".";
 
+    private static final String WEBHOOK = CONNECTOR + "webhook/";
+
     private static final Pattern OF_EVENT = Pattern.compile("([^/]+)/(\\d{1,18})/(.+)", Pattern.DOTALL);
     private static final Pattern SENT = Pattern.compile("([^/]+/\\d+/[^/]+/[^/]+)/\\d+/[^/]+/[^/]+");
     private static final Pattern SCHEDULED = Pattern.compile("([^/]+/\\d+)@\\d+(/[^/]+/[^/]+)/[#=].*", Pattern.DOTALL);
@@ -35,6 +37,11 @@ public record Origin(String name) {
     /** Returns the origin of the commands that follow from a record of another system. */
     public static Origin ofRecord(String record) {
         return new Origin(CONNECTOR + record);
+    }
+
+    /** Returns the origin of the commands that the receiver of a webhook sends because of one event. It counts as a connector. */
+    public static Origin ofWebhook(String delivery) {
+        return new Origin(WEBHOOK + delivery);
     }
 
     /** Returns the origin of a command of an earlier release, as far as the form of its key shows it. */
@@ -71,6 +78,11 @@ public record Origin(String name) {
     /** Returns whether the commands follow from a record of another system. */
     public boolean isConnector() {
         return name.startsWith(CONNECTOR);
+    }
+
+    /** Returns whether the commands come from the receiver of a webhook. */
+    public boolean isWebhook() {
+        return name.startsWith(WEBHOOK);
     }
 
     /** Returns whether a command of this origin with the key of this outcome gets it. */

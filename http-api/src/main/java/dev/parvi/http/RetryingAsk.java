@@ -7,6 +7,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.outcomes.RetryPolicy;
+import dev.parvi.entity.outcomes.WebhookKeys;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +47,7 @@ final class RetryingAsk implements Deadlines.Timed {
             long deadlineNanos,
             BiConsumer<Duration, Runnable> afterPause) {
         this.client = client;
-        this.command = command;
+        this.command = WebhookKeys.withOrigin(command);
         this.deadlines = deadlines;
         this.waiting = waiting;
         this.deadlineNanos = deadlineNanos;
@@ -117,7 +118,7 @@ final class RetryingAsk implements Deadlines.Timed {
         if (outcome == null) tryAgainAfter(current, true, "the client failed: " + failure);
         else
             outcome.fold(
-                    this::settle,
+                    completed -> settle(WebhookKeys.forClient(completed)),
                     this::settleRejected,
                     notServing -> tryAgainAfter(current, false, notServing.reason()),
                     lost -> tryAgainAfter(current, true, lost.reason()));
@@ -140,11 +141,13 @@ final class RetryingAsk implements Deadlines.Timed {
     }
 
     /**
-     * Completes the request with a rejection. A rejection stores nothing. An earlier attempt that is still in progress, for example in a
-     * frozen node, could therefore be executed after it. The outcome is then unknown, and only a later retry can determine it. After a
+     * Completes the request with a rejection. Unless it is stored, an earlier attempt that is still in progress, for example in a
+     * frozen node, could be executed after it. The outcome is then unknown, and only a later retry can determine it. After a
      * deletion, no command is executed.
      */
     private boolean settleRejected(Rejection rejection) {
+        if (command.hasFinalOutcome() && RetryPolicy.of(command, rejection) == RetryPolicy.Verdict.FINAL)
+            return settle(rejection);
         boolean mayStillRun;
         synchronized (this) {
             mayStillRun = unknown && RetryPolicy.mayBeOvertaken(command, rejection);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.parvi.client.OutcomeUnknownException;
 import dev.parvi.client.ParviClient;
 import dev.parvi.entity.KeyTimes;
+import dev.parvi.entity.outcomes.WebhookKeys;
 import dev.parvi.entity.retention.Copies;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.delivery.StoreAdapter;
@@ -164,9 +165,28 @@ class RetentionIT {
                 .contains("parvi_retention_delay_seconds{type=\"pocket\"}");
     }
 
-    /** It stops the node. */
     @Test
     @Order(5)
+    void the_key_of_a_webhook_is_not_executed_again_after_a_removal_or_an_erasure() throws IOException {
+        var key = WebhookKeys.of("hook/1/visit/v", Instant.now()) + "-fee";
+        var entities = List.of("pocket/hooked", "profile/hooked");
+        for (var entity : entities) add(entity, 2, "", "Idempotency-Key", key);
+        TestNode.send("POST", node.url() + "/profile/hooked/scrub", "{}");
+        assertThat(add("profile/hooked", 2, "", "Idempotency-Key", key).body()).contains("was executed");
+
+        for (var entity : entities) {
+            Bank.eventually()
+                    .untilAsserted(() -> assertThat(
+                                    add(entity, 2, "", "Idempotency-Key", key).body())
+                            .contains("key-expired"));
+            assertThat(get("/" + entity + "/commands/" + key)).contains("key-expired");
+            assertThat(get("/" + entity)).contains("\"total\":2");
+        }
+    }
+
+    /** It stops the node. */
+    @Test
+    @Order(6)
     void after_an_erasure_the_marker_is_nowhere_and_nothing_is_executed_again() throws Exception {
         add("profile/p", 100, MARKER, "Idempotency-Key", "key-of-" + MARKER);
         awaitText("/pocket/fees", "\"total\":1");

@@ -140,6 +140,38 @@ final class WebhookIT {
     }
 
     @Test
+    @ClusterTest(nodes = 1)
+    void the_commands_of_a_receiver_keep_their_outcomes_after_a_kill(TestCluster cluster) throws IOException {
+        status = request -> 500;
+        post(cluster, "/account/payer/deposit", "{\"amount\":5}");
+        await().atMost(Duration.ofSeconds(30)).until(() -> !received.isEmpty());
+        assertThat(chargeOrFine(cluster, received.get(0).key())).isEqualTo("fined");
+
+        post(cluster, "/account/payer/deposit", "{\"amount\":100}");
+        cluster.apply(Fault.kill("A"));
+        received.clear();
+        cluster.apply(Fault.restart("A"));
+        await().atMost(Duration.ofSeconds(90)).until(() -> !received.isEmpty());
+        var key = received.get(0).key();
+
+        assertThat(chargeOrFine(cluster, key)).isEqualTo("fined");
+        var payer = cluster.url() + "/account/payer";
+        assertThat(TestNode.send("GET", payer, "").body()).contains("\"balance\":\"104\"");
+        assertThat(TestNode.send("GET", payer + "/commands/" + key + "-fine", "")
+                        .body())
+                .contains("\"outcome\":\"completed\"");
+    }
+
+    /** What a receiver does for one event: it charges 70, or else a fine of 1. */
+    private static String chargeOrFine(TestCluster cluster, String key) throws IOException {
+        var url = cluster.url() + "/account/payer/withdraw";
+        var charge = TestNode.send("POST", url, "{\"amount\":70}", "Idempotency-Key", key + "-charge");
+        if (charge.statusCode() != 409) return charge.body();
+        var fine = TestNode.send("POST", url, "{\"amount\":1}", "Idempotency-Key", key + "-fine");
+        return fine.statusCode() == 200 ? "fined" : fine.body();
+    }
+
+    @Test
     @ClusterTest(nodes = 1, inOneJvm = true)
     void a_deletion_has_no_data(TestCluster cluster) throws IOException {
         post(cluster, "/playback/film/watch", "{\"titleId\":\"t\",\"positionSeconds\":1,\"lengthSeconds\":100}");

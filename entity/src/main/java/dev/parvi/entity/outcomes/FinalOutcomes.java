@@ -227,7 +227,10 @@ final class FinalOutcomes<P> {
                 return true;
             }
             var outcome = ((Decision.Answer) decision).outcome();
-            if (RetryPolicy.of(command, outcome) != RetryPolicy.Verdict.FINAL) {
+            // The tombstone makes the rejection final. If clients could add to the log, they could interrupt each
+            // purge.
+            var needsNoRecord = pipeline.isDeleted() && command.origin().isWebhook();
+            if (needsNoRecord || RetryPolicy.of(command, outcome) != RetryPolicy.Verdict.FINAL) {
                 sequencer.answer(pending, outcome, 0);
                 return true;
             }

@@ -40,7 +40,8 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
 
     /** Returns whether a client's key that is not with the events may have had an outcome. */
     public static CompletableFuture<Boolean> covers(Logs logs, String entity, String key) {
-        return find(logs, entity, key, Origin.CLIENT, KeyTimes.inKey(key)).thenApply(Optional::isPresent);
+        return find(logs, entity, key, WebhookKeys.originOf(key, ""), WebhookKeys.millisOf(key))
+                .thenApply(Optional::isPresent);
     }
 
     /** Returns a copy, or an empty record if the key is too old. The copy may be removed meanwhile, so the times are read after it. */
@@ -73,6 +74,7 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
 
     /** Returns the latest time of a removed key of this kind of sender. */
     public long horizonOf(Origin origin) {
+        if (origin.isWebhook()) return last.getWebhookMillis();
         if (origin.isConnector()) return last.getConnectorMillis();
         return origin.hasFinalOutcomes() ? last.getConsumerMillis() : last.getClientMillis();
     }
@@ -81,7 +83,8 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
     public static void include(OutcomeRecord outcome, RemovalEntry.Builder times) {
         var origin = Origin.of(outcome);
         var millis = KeyTimes.of(outcome);
-        if (origin.isConnector()) times.setConnectorMillis(Math.max(times.getConnectorMillis(), millis));
+        if (origin.isWebhook()) times.setWebhookMillis(Math.max(times.getWebhookMillis(), millis));
+        else if (origin.isConnector()) times.setConnectorMillis(Math.max(times.getConnectorMillis(), millis));
         else if (origin.hasFinalOutcomes()) times.setConsumerMillis(Math.max(times.getConsumerMillis(), millis));
         else times.setClientMillis(Math.max(times.getClientMillis(), millis));
     }
@@ -91,6 +94,7 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
         var next = last.toBuilder()
                 .setClientMillis(Math.max(last.getClientMillis(), times.getClientMillis()))
                 .setConnectorMillis(Math.max(last.getConnectorMillis(), times.getConnectorMillis()))
+                .setWebhookMillis(Math.max(last.getWebhookMillis(), times.getWebhookMillis()))
                 .clearShared();
         if (times.getConsumerMillis() != KeyTimes.NONE)
             next.setConsumerMillis(Math.max(last.getConsumerMillis() + 1, times.getConsumerMillis()));

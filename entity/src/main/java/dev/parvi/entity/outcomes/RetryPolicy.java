@@ -35,8 +35,11 @@ public final class RetryPolicy {
                     case UNIMPLEMENTED -> Verdict.RETRY;
                     case KEY_REUSED, QUARANTINED -> Verdict.FAILED;
                     // A connector cannot hold a record. It reports the record as a dead letter, which must not take
-                    // effect later.
-                    case ENTITY_FAILED -> command.origin().isConnector() ? Verdict.FINAL : Verdict.FAILED;
+                    // effect later. A webhook holds its event.
+                    case ENTITY_FAILED ->
+                        command.origin().isConnector() && !command.origin().isWebhook()
+                                ? Verdict.FINAL
+                                : Verdict.FAILED;
                     default -> Verdict.FINAL;
                 },
                 notServing -> Verdict.RETRY,

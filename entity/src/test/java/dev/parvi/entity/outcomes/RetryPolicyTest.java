@@ -43,6 +43,8 @@ final class RetryPolicyTest {
 
         assertThat(RetryPolicy.of(OF_CONSUMER, rejection)).isEqualTo(consumer);
         assertThat(RetryPolicy.of(OF_CONNECTOR, rejection)).isEqualTo(connector);
+        assertThat(RetryPolicy.of(OF_CLIENT.withOrigin(Origin.ofWebhook("d")), rejection))
+                .isEqualTo(consumer);
         assertThat(RetryPolicy.mayBeOvertaken(OF_CLIENT, rejection)).isEqualTo(mayBeOvertaken);
     }
 

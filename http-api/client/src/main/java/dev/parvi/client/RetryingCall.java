@@ -99,7 +99,7 @@ final class RetryingCall<R> {
     }
 
     /**
-     * A rejection stores nothing, so an earlier attempt without an answer could still be executed after it. The exception is a key that
+     * Most rejections are not stored, so an earlier attempt without an answer could still be executed after it. The exception is a key that
      * belongs to another command, because that follows from stored data.
      */
     private void onRefusal(AttemptResponse answer) {

@@ -9,9 +9,14 @@ import dev.parvi.entity.CommandOutcome.Completed;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
+import dev.parvi.entity.outcomes.RemovalLog;
+import dev.parvi.entity.outcomes.WebhookKeys;
 import dev.parvi.persistence.transfer.Verification;
+import dev.parvi.protobuf.RemovalEntry;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +52,43 @@ class FinalOutcomesTest {
 
         assertThat(node.ask(command("a", "Take", 70, "key"))).isInstanceOf(Completed.class);
         assertThat(node.store.head(".outcomes/ledger/a").join()).isZero();
+    }
+
+    @Test
+    void a_rejection_with_the_key_of_a_webhook_stays_for_its_principal_only() {
+        var key = WebhookKeys.of("hook/1/ledger/b", Instant.ofEpochSecond(1)) + "-take";
+        assertThat(node.ask(take("eve", key))).isInstanceOf(Rejection.class);
+        node.add("a", 200);
+
+        assertThat(node.ask(take("eve", '"' + key + '"'))).isInstanceOf(Rejection.class);
+        assertThat(node.ask(take("function", key))).isEqualTo(new Completed(2, total(130), false));
+        assertThat(node.ask(take("renamed function", key))).isEqualTo(new Completed(2, total(130), true));
+    }
+
+    @Test
+    void the_removed_key_of_a_webhook_expires_no_key_of_a_connector() {
+        var command = take("", WebhookKeys.of("hook/1/ledger/b", Instant.EPOCH));
+        var times = RemovalEntry.newBuilder();
+        RemovalLog.include(OutcomeRecords.of(command, total(1), 1, Instant.EPOCH), times);
+        RemovalLog.read(node.store, "ledger/a").join().advance(times.build()).join();
+
+        var removals = RemovalLog.read(node.store, "ledger/a").join();
+        assertThat(removals.horizonOf(command.origin())).isPositive();
+        assertThat(removals.horizonOf(Origin.ofRecord("kafka/t/0/7/1"))).isZero();
+    }
+
+    private static EntityCommand take(String principal, String key) {
+        return WebhookKeys.withOrigin(new EntityCommand(
+                TAKE.type(),
+                TAKE.id(),
+                TAKE.method(),
+                TAKE.request(),
+                key,
+                false,
+                EntityCommand.ANY_REVISION,
+                TAKE.deadline(),
+                principal,
+                ""));
     }
 
     @ParameterizedTest

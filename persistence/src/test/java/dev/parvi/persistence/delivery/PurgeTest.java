@@ -17,8 +17,10 @@ import dev.parvi.entity.delivery.PositionLog;
 import dev.parvi.entity.delivery.Positions.Resolution;
 import dev.parvi.entity.delivery.Purger;
 import dev.parvi.entity.outcomes.Logs;
+import dev.parvi.entity.outcomes.WebhookKeys;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.protobuf.OutcomeEntry;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -101,6 +103,25 @@ class PurgeTest {
 
         assertThat(node.held()).hasSize(1);
         assertThat(history("ledger/a")).hasSize(1);
+    }
+
+    @Test
+    void the_receiver_of_a_webhook_gets_no_reply_of_a_deleted_entity_and_stores_nothing_there() {
+        var key = WebhookKeys.of("hook/1/ledger/s", Instant.EPOCH);
+        var add = WebhookKeys.withOrigin(command("a", "Add", 70, key));
+        var erased = Total.getDefaultInstance();
+        node.ask(add);
+        node.ask(deletion("a", ""));
+        var stored = history(".outcomes/ledger/a");
+
+        assertThat(((Completed) node.ask(add)).reply()).isEqualTo(erased);
+        assertThat(((Rejection) node.ask(add.withKey(key + "-more", false))).code())
+                .isEqualTo(Rejection.Code.DELETED);
+        assertThat(history(".outcomes/ledger/a")).isEqualTo(stored);
+
+        node.start().start(purger()).pass(20);
+        assertThat(history("ledger/a")).hasSize(1);
+        assertThat(((Completed) node.ask(add)).reply()).isEqualTo(erased);
     }
 
     @Test

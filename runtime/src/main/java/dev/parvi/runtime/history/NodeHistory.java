@@ -15,6 +15,7 @@ import dev.parvi.entity.lists.TotalsPlan;
 import dev.parvi.entity.outcomes.LogPages;
 import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.outcomes.RemovalLog;
+import dev.parvi.entity.outcomes.WebhookKeys;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Generations;
@@ -147,7 +148,7 @@ public final class NodeHistory implements EntityHistory {
     @Override
     public CompletableFuture<Optional<PastCommand>> outcome(EntityType<?, ?> type, String id, String key) {
         var entity = prefix(type) + id;
-        return served(outcomes.find(entity, key)
+        return served(outcomes.find(entity, key, WebhookKeys.originOf(key, ""))
                 .thenCompose(found -> last(type, entity).thenCompose(last -> {
                     var place = found.map(known -> Generations.stored(known.getRevision()))
                             .orElse(-1L);

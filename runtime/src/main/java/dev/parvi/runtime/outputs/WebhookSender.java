@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventContext;
+import dev.parvi.entity.outcomes.WebhookKeys;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.http.ExternalMessages;
 import java.io.IOException;
@@ -13,11 +14,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +56,7 @@ final class WebhookSender<E extends Message> extends EventOutput<E> {
     @Override
     protected void send(String kind, byte @Nullable [] value, EventContext context) {
         var body = body(kind, value, context);
-        var key = headerOf(context.key());
+        var key = WebhookKeys.of(context.key(), context.time());
         var seconds = Instant.now().getEpochSecond();
         var request = HttpRequest.newBuilder(settings.url())
                 .header("Content-Type", "application/cloudevents+json; charset=utf-8")
@@ -81,17 +79,6 @@ final class WebhookSender<E extends Message> extends EventOutput<E> {
                                     ? "has not responded within " + TIMEOUT.toSeconds() + " seconds"
                                     : "has not responded: " + cause);
                 }));
-    }
-
-    /** A key contains the id of the entity, which may have any characters. */
-    private static String headerOf(String key) {
-        try {
-            return HexFormat.of()
-                    .formatHex(
-                            MessageDigest.getInstance("SHA-256").digest(key.getBytes(StandardCharsets.UTF_8)), 0, 16);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
-        }
     }
 
     private int requireSuccess(int status) {
