@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class WebhookIT {
     private static final String OLD_SECRET = secret("the first secret of this receiver");
     private static final String NEW_SECRET = secret("the second secret of this receiver");
+    private static final String WATCH = "{\"titleId\":\"t\",\"positionSeconds\":1,\"lengthSeconds\":100}";
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final List<Received> received = new CopyOnWriteArrayList<>();
@@ -174,7 +175,7 @@ final class WebhookIT {
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true)
     void a_deletion_has_no_data(TestCluster cluster) throws IOException {
-        post(cluster, "/playback/film/watch", "{\"titleId\":\"t\",\"positionSeconds\":1,\"lengthSeconds\":100}");
+        post(cluster, "/playback/film/watch", WATCH);
         assertThat(TestNode.send("DELETE", cluster.url() + "/playback/film", "").statusCode())
                 .isLessThan(300);
         await().atMost(Duration.ofSeconds(30)).until(() -> ids("film").contains("playback/film/2"));
@@ -182,6 +183,31 @@ final class WebhookIT {
         var deletion = received.get(received.size() - 1).event();
         assertThat(deletion.getType()).isEqualTo("parvi.v1.Tombstone");
         assertThat(deletion.getData()).isNull();
+    }
+
+    @Test
+    @ClusterTest(nodes = 1, inOneJvm = true)
+    void after_a_purge_a_receiver_learns_which_of_its_commands_were_executed(TestCluster cluster) throws IOException {
+        post(cluster, "/account/viewer/deposit", "{\"amount\":5}");
+        await().atMost(Duration.ofSeconds(30)).until(() -> !received.isEmpty());
+        var key = received.get(0).key();
+        var url = cluster.url() + "/playback/viewer";
+        assertThat(TestNode.send("POST", url + "/watch", WATCH, "Idempotency-Key", key)
+                        .statusCode())
+                .isEqualTo(200);
+        assertThat(TestNode.send("DELETE", url, "").statusCode()).isEqualTo(204);
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(TestNode.send("GET", cluster.url() + "/playback/events", "")
+                                .body())
+                        .contains(".Delete")
+                        .doesNotContain("Watch"));
+
+        assertThat(TestNode.send("POST", url + "/watch", WATCH, "Idempotency-Key", key)
+                        .body())
+                .contains("key-expired", "was executed");
+        assertThat(TestNode.send("POST", url + "/watch", WATCH, "Idempotency-Key", key + "-new")
+                        .statusCode())
+                .isEqualTo(410);
     }
 
     private static void post(TestCluster cluster, String path, String body) throws IOException {

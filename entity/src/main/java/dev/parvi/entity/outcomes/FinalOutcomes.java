@@ -180,7 +180,7 @@ final class FinalOutcomes<P> {
         }
         for (var n = later.size() - 1; n >= 0; n--) waiting.addFirst(later.get(n));
         if (!round.intent.isEmpty()) sequencer.append(round.intent, round.before);
-        if (round.intent.isEmpty() && round.outcomes.isEmpty()) end();
+        if (round.intent.isEmpty() && unstored.isEmpty()) end();
         else owner.when(earlierStored.thenCompose(stored -> round.store()), this::onStored);
     }
 
@@ -227,10 +227,7 @@ final class FinalOutcomes<P> {
                 return true;
             }
             var outcome = ((Decision.Answer) decision).outcome();
-            // The tombstone makes the rejection final. If clients could add to the log, they could interrupt each
-            // purge.
-            var needsNoRecord = pipeline.isDeleted() && command.origin().isWebhook();
-            if (needsNoRecord || RetryPolicy.of(command, outcome) != RetryPolicy.Verdict.FINAL) {
+            if (RetryPolicy.of(command, outcome) != RetryPolicy.Verdict.FINAL) {
                 sequencer.answer(pending, outcome, 0);
                 return true;
             }
@@ -239,7 +236,9 @@ final class FinalOutcomes<P> {
             var record = outcome instanceof CommandOutcome.Completed completed
                     ? OutcomeRecords.of(command, completed.reply(), completed.revision(), owner.now())
                     : OutcomeRecords.of(command, (Rejection) outcome, before.shownRevision(), owner.now());
-            outcomes.add(pipeline.isDeleted() ? OutcomeRecords.erased(record) : record);
+            // A tombstone is final anyway. If clients could add to the log after it, they could interrupt each purge.
+            if (!pipeline.isDeleted()) outcomes.add(record);
+            else if (!command.origin().isWebhook()) outcomes.add(OutcomeRecords.erased(record));
             bytes += record.getSerializedSize();
             unstored.add(new Answer<>(pending, outcome));
             return true;
@@ -250,6 +249,8 @@ final class FinalOutcomes<P> {
          * follow an entry of a later revision, which may be open.
          */
         CompletableFuture<Optional<OutcomeLog>> store() {
+            // No append is fenced here, but a purge may have moved the outcomes that the look-up has not found.
+            if (outcomes.isEmpty() && intent.isEmpty()) return read.ifUnchanged();
             var revision = before.revision();
             // An intent that can never be completed would stay open. The next attempts of several commands hardly share
             // a round again.

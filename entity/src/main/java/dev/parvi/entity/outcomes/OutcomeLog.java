@@ -49,6 +49,11 @@ public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
         });
     }
 
+    /** Returns this log, or an empty result if it has changed since it was read. */
+    CompletableFuture<Optional<OutcomeLog>> ifUnchanged() {
+        return logs.head(name).thenApply(stored -> stored == head ? Optional.of(this) : Optional.empty());
+    }
+
     /**
      * Appends outcomes without events, and then an intent. Returns the log with them, or an empty result if it has changed since it was read.
      *

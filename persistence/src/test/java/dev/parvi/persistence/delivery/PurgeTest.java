@@ -113,14 +113,16 @@ class PurgeTest {
         node.ask(add);
         node.ask(deletion("a", ""));
         var stored = history(".outcomes/ledger/a");
+        var owner = new LedgerCopy(node.store, "a");
 
-        assertThat(((Completed) node.ask(add)).reply()).isEqualTo(erased);
+        assertThat(((Completed) owner.ask(add)).reply()).isEqualTo(erased);
         assertThat(((Rejection) node.ask(add.withKey(key + "-more", false))).code())
                 .isEqualTo(Rejection.Code.DELETED);
         assertThat(history(".outcomes/ledger/a")).isEqualTo(stored);
 
         node.start().start(purger()).pass(20);
         assertThat(history("ledger/a")).hasSize(1);
+        assertThat(owner.ask(add)).as("with the log from before the purge").isInstanceOf(NotServing.class);
         assertThat(((Completed) node.ask(add)).reply()).isEqualTo(erased);
     }
 
