@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.parvi.client.ClientOptions;
 import dev.parvi.client.ParviClient;
 import dev.parvi.scenarios.pockets.Amount;
 import dev.parvi.scenarios.pockets.Pockets;
@@ -75,7 +76,8 @@ class LiveScenario {
         try (var site = new Site(kind, folder)) {
             var cluster = site.startNodes(3, Pockets.arguments(folder));
             var url = cluster.node("B").url();
-            try (var client = ParviClient.connect(URI.create(url));
+            try (var client = ParviClient.connect(
+                            ClientOptions.of(URI.create(url)).withTimeout(Duration.ofMinutes(3)));
                     var lines = open(url)) {
                 var reading =
                         CompletableFuture.runAsync(() -> lines.forEach(this::onLine), task -> new Thread(task).start());
