@@ -23,6 +23,26 @@ if [ ! -x "$home/bin/mvn" ]; then
   rm -rf "$staging"
   trap - EXIT
 fi
-# The long tests include benchmarks and drills that need the whole machine, so their modules run one at a time.
-[[ " $* " != *" -Dtest.without= "* ]] || set -- "$@" -T1
-exec "$home/bin/mvn" "$@"
+
+checkout=$(cd "$(dirname "$0")" && pwd -P)
+[ "$(pwd -P)" = "$checkout" ] || exec "$home/bin/mvn" "$@"
+
+# Maven's own summary names modules, and the tests that failed are far above it.
+started=$(mktemp)
+trap 'rm -f "$started"' EXIT
+status=0
+"$home/bin/mvn" "$@" || status=$?
+written() { { find . -path "*/target/*-reports/$1" -newer "$started" 2>/dev/null || true; } | sort; }
+reports=$(written 'TEST-*.xml')
+if [ -n "$reports" ]; then
+  if ! "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 .mvn/TestSummary.java "$@" <<<"$reports"; then
+    status=1
+  elif [ $status -ne 0 ]; then
+    echo "mvnw: the build FAILED outside these tests, or a JVM of tests has crashed: see the errors above. Later tests have not run." >&2
+    written '*.dump*' >&2
+  fi
+elif [ $status -eq 0 ] && [[ " $*" =~ \ -D(it\.)?test=[^\ ]* ]]; then
+  echo "mvnw: FAILED, because no test matches${BASH_REMATCH[0]}. -Dtest names a *Test; -Dit.test names an *IT, *Scenario or *DocTest, and needs the phase verify." >&2
+  status=1
+fi
+exit $status

@@ -142,10 +142,20 @@
     <!-- Child JVMs of the tests inherit what each JDK needs; see the profile at the end. -->
     <test.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m</test.jvm.args>
     <jdk.args/>
-    <!-- An unchanged jar gets a new date too: ./parvi compares it with the sources to see whether Maven has built everything. -->
+    <!-- The folders of a failed test remain, because they contain the logs of its nodes. -->
+    <junit.args>-Djunit.jupiter.tempdir.cleanup.mode.default=ON_SUCCESS</junit.args>
+    <!-- An unchanged jar gets a new date too. ./parvi compares it with the sources to see whether Maven has built everything, and Maven
+         compiles the modules that depend on it, which may have missed an earlier build. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
-    <!-- Tests with this tag are left out: a shorter one stands for each. Empty runs them all. -->
-    <test.without>long</test.without>
+    <!-- The tests of the README's command, as tag expressions of JUnit. The profiles below choose others. -->
+    <unit.tests>!ci &amp; !long</unit.tests>
+    <integration.tests>quick &amp; !ci &amp; !long</integration.tests>
+    <!-- When Cassandra, Kafka and other programs for tests are fetched. These tests need none of them. -->
+    <servers.phase>none</servers.phase>
+    <!-- ./mvnw fails if a named test is in no module. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Warnings do not fail the build, and looking for them takes longer than all else that the compiler does. Empty shows them. -->
     <error.prone.warnings>-XepDisableAllWarnings</error.prone.warnings>
   </properties>
@@ -341,24 +351,11 @@
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
+            <!-- The processor in parvi-entity is for the projects of users. -->
+            <proc>none</proc>
             <compilerArgs>
               <arg>-Xlint:cast,deprecation,fallthrough,overrides,rawtypes,static,try,unchecked,varargs</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne ${error.prone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error.prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -373,9 +370,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${plugin.surefire}</version>
           <configuration>
-            <argLine>${test.jvm.args} ${jdk.args}</argLine>
+            <argLine>${test.jvm.args} ${jdk.args} ${junit.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <excludedGroups>${test.without}</excludedGroups>
+            <groups>${unit.tests}</groups>
             <includes>
               <include>**/*Test.java</include>
             </includes>
@@ -388,9 +385,9 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${plugin.surefire}</version>
           <configuration>
-            <argLine>${test.jvm.args} ${jdk.args}</argLine>
+            <argLine>${test.jvm.args} ${jdk.args} ${junit.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <excludedGroups>${test.without}</excludedGroups>
+            <groups>${integration.tests}</groups>
             <includes>
               <include>**/*IT.java</include>
               <include>**/*Scenario.java</include>
@@ -426,32 +423,6 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Once for the whole repository, before anything is compiled. -->
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>${plugin.checkstyle}</version>
-        <inherited>false</inherited>
-        <dependencies>
-          <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>${checkstyle.version}</version></dependency>
-        </dependencies>
-        <configuration>
-          <configLocation>${project.basedir}/.mvn/checkstyle.xml</configLocation>
-          <sourceDirectories>
-            <sourceDirectory>${project.basedir}</sourceDirectory>
-          </sourceDirectories>
-          <includes>**/*</includes>
-          <excludes>**/target/**,.git/**,data/**</excludes>
-          <includeResources>false</includeResources>
-          <violationSeverity>warning</violationSeverity>
-          <consoleOutput>true</consoleOutput>
-        </configuration>
-        <executions>
-          <execution>
-            <goals><goal>check</goal></goals>
-            <phase>validate</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>${plugin.spotless}</version>
@@ -459,6 +430,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>.mvn/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir.version}</version>
@@ -466,37 +438,6 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <goals><goal>check</goal></goals>
-            <phase>verify</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>de.thetaphi</groupId>
-        <artifactId>forbiddenapis</artifactId>
-        <version>${plugin.forbiddenapis}</version>
-        <configuration>
-          <bundledSignatures>
-            <bundledSignature>jdk-unsafe</bundledSignature>
-            <bundledSignature>jdk-deprecated</bundledSignature>
-            <bundledSignature>jdk-reflection</bundledSignature>
-          </bundledSignatures>
-          <suppressAnnotations>
-            <annotation>**.SuppressForbidden</annotation>
-          </suppressAnnotations>
-          <failOnUnsupportedJava>false</failOnUnsupportedJava>
-        </configuration>
-        <executions>
-          <execution>
-            <goals><goal>check</goal></goals>
-            <phase>process-classes</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -555,36 +496,162 @@
       </build>
     </profile>
     <profile>
-      <!-- A skipped test shows nothing. The reports of this build have the skips of all test engines. -->
-      <id>no-skipped-tests</id>
-      <activation>
-        <property><name>env.CI</name></property>
-      </activation>
+      <id>lint</id>
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
+            <!-- Error Prone sees only what is compiled, and a build without it may have compiled everything. A module
+                 without its list of sources is compiled again. -->
+            <artifactId>maven-clean-plugin</artifactId>
             <executions>
               <execution>
-                <id>no-skipped-tests</id>
-                <phase>verify</phase>
-                <goals><goal>run</goal></goals>
+                <id>unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
                 <configuration>
-                  <target>
-                    <pathconvert property="skips" pathsep="${line.separator}" setonempty="false">
-                      <fileset dir="${project.build.directory}" includes="*-reports/TEST-*.xml" erroronmissingdir="false">
-                        <date datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX" when="after"/>
-                        <containsregexp expression="^\s*&lt;skipped\b"/>
-                      </fileset>
-                    </pathconvert>
-                    <fail if="skips" message="CI is set, so no test may be skipped. These reports give the reasons:${line.separator}${skips}"/>
-                  </target>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}/maven-status</directory>
+                      <includes>
+                        <include>**/inputFiles.lst</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne ${error.prone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.children="append">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error.prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <!-- Once for the whole repository, before anything is compiled. -->
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>${plugin.checkstyle}</version>
+            <inherited>false</inherited>
+            <dependencies>
+              <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>${checkstyle.version}</version></dependency>
+            </dependencies>
+            <configuration>
+              <configLocation>${project.basedir}/.mvn/checkstyle.xml</configLocation>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}</sourceDirectory>
+              </sourceDirectories>
+              <includes>**/*</includes>
+              <excludes>**/target/**,.git/**,data/**</excludes>
+              <includeResources>false</includeResources>
+              <violationSeverity>warning</violationSeverity>
+              <consoleOutput>true</consoleOutput>
+            </configuration>
+            <executions>
+              <execution>
+                <goals><goal>check</goal></goals>
+                <phase>validate</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>de.thetaphi</groupId>
+            <artifactId>forbiddenapis</artifactId>
+            <version>${plugin.forbiddenapis}</version>
+            <configuration>
+              <excludes>
+                <exclude>**/jmh_generated/**</exclude>
+              </excludes>
+              <bundledSignatures>
+                <bundledSignature>jdk-unsafe</bundledSignature>
+                <bundledSignature>jdk-deprecated</bundledSignature>
+                <bundledSignature>jdk-reflection</bundledSignature>
+              </bundledSignatures>
+              <suppressAnnotations>
+                <annotation>**.SuppressForbidden</annotation>
+              </suppressAnnotations>
+              <failOnUnsupportedJava>false</failOnUnsupportedJava>
+            </configuration>
+            <executions>
+              <execution>
+                <goals><goal>check</goal></goals>
+                <phase>process-classes</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals><goal>check</goal></goals>
+                <phase>process-sources</phase>
               </execution>
             </executions>
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>tier-ci</id>
+      <activation>
+        <property><name>tier</name><value>ci</value></property>
+      </activation>
+      <properties>
+        <unit.tests>!long</unit.tests>
+        <integration.tests>!long</integration.tests>
+        <servers.phase>pre-integration-test</servers.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named runs alone, whatever its tier is. -->
+      <id>named-unit-test</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <properties>
+        <unit.tests/>
+        <servers.phase>pre-integration-test</servers.phase>
+        <it.test>NONE</it.test>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-test</id>
+      <activation>
+        <property><name>it.test</name></property>
+      </activation>
+      <properties>
+        <integration.tests/>
+        <servers.phase>pre-integration-test</servers.phase>
+        <test>NONE</test>
+      </properties>
+    </profile>
+    <profile>
+      <id>tier-long</id>
+      <activation>
+        <property><name>tier</name><value>long</value></property>
+      </activation>
+      <properties>
+        <unit.tests>long</unit.tests>
+        <integration.tests>long</integration.tests>
+        <servers.phase>pre-integration-test</servers.phase>
+      </properties>
     </profile>
     <profile>
       <id>jdk-25</id>

@@ -16,7 +16,7 @@
   </module>
   <module name="JavadocPackage"/>
   <module name="SuppressionSingleFilter">
-    <property name="files" value="[\\/]src[\\/]test[\\/]"/>
+    <property name="files" value="[\\/](?:src[\\/]test|\.mvn)[\\/]"/>
     <property name="checks" value="JavadocPackage"/>
   </module>
 

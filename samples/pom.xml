@@ -41,13 +41,13 @@
       <plugin>
         <!--
           The client generator and the libraries of its clients are dependencies of this plugin, not of this module. So they are not part
-          of any class path, and are only downloaded when this execution runs: during `verify`, but not during `package`.
+          of any class path, and are only downloaded when this execution runs, for the tests that need it.
         -->
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
             <id>openapi-generator</id>
-            <phase>pre-integration-test</phase>
+            <phase>${servers.phase}</phase>
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
@@ -105,12 +105,17 @@
         </configuration>
         <executions>
           <execution>
-            <goals>
-              <goal>generate</goal>
-              <goal>generate-test</goal>
-            </goals>
+            <goals><goal>generate</goal></goals>
             <configuration>
               <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
+            </configuration>
+          </execution>
+          <execution>
+            <id>entities-of-tests</id>
+            <goals><goal>generate-test</goal></goals>
+            <configuration>
+              <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
+              <skip>${maven.test.skip}</skip>
             </configuration>
           </execution>
           <execution>
@@ -120,6 +125,7 @@
               <goal>generate-test</goal>
             </goals>
             <configuration>
+              <skip>${maven.test.skip}</skip>
               <sourceDirectories>
                 <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
                 <sourceDirectory>${project.basedir}/src/test/protobuf</sourceDirectory>
@@ -138,6 +144,7 @@
               <goal>generate-test</goal>
             </goals>
             <configuration>
+              <skip>${maven.test.skip}</skip>
               <sourceDirectories>
                 <sourceDirectory>${project.basedir}/src/main/protobuf</sourceDirectory>
                 <sourceDirectory>${project.basedir}/../protobuf/src/main/protobuf</sourceDirectory>

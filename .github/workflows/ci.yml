@@ -4,7 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
-  # These two run the long tests too.
+  # These two run the long tests instead.
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:

@@ -40,13 +40,13 @@
       <plugin>
         <!--
           The broker is a dependency of this plugin, not of this module. So it is not part of any class path, and is only downloaded when this
-          execution runs: during `verify`, but not during `package`.
+          execution runs, for the tests that need it.
         -->
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
             <id>kafka</id>
-            <phase>pre-integration-test</phase>
+            <phase>${servers.phase}</phase>
             <goals><goal>run</goal></goals>
             <configuration>
               <target>

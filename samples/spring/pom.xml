@@ -20,7 +20,11 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <parvi.version>0.1.0-SNAPSHOT</parvi.version>
-    <test.without>long</test.without>
+    <!-- This module is also part of Parvi's build, whose tiers choose the tests. -->
+    <integration.tests>!long</integration.tests>
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencies>
@@ -66,7 +70,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-          <excludedGroups>${test.without}</excludedGroups>
+          <groups>${integration.tests}</groups>
         </configuration>
       </plugin>
       <plugin>
@@ -80,4 +84,36 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>tier-quick</id>
+      <activation>
+        <property><name>!tier</name></property>
+        <file><exists>${basedir}/../../.ci/run</exists></file>
+      </activation>
+      <properties>
+        <integration.tests>quick</integration.tests>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-test</id>
+      <activation>
+        <property><name>it.test</name></property>
+      </activation>
+      <properties>
+        <integration.tests/>
+        <test>NONE</test>
+      </properties>
+    </profile>
+    <profile>
+      <id>tier-long</id>
+      <activation>
+        <property><name>tier</name><value>long</value></property>
+      </activation>
+      <properties>
+        <integration.tests>long</integration.tests>
+      </properties>
+    </profile>
+  </profiles>
 </project>

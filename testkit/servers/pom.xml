@@ -25,13 +25,13 @@
       <plugin>
         <!--
           Cassandra is a dependency of this plugin, not of this module. So it is not part of any class path, keeps its own versions, and
-          is only downloaded when this execution runs: during `verify`, but not during `package`.
+          is only downloaded when this execution runs, for the tests that need it.
         -->
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
             <id>cassandra</id>
-            <phase>pre-integration-test</phase>
+            <phase>${servers.phase}</phase>
             <goals><goal>run</goal></goals>
             <configuration>
               <target>

@@ -1,5 +1,7 @@
 package dev.parvi.bench;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -8,7 +10,6 @@ import dev.parvi.testkit.ProcessNode.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ import picocli.CommandLine;
  * the overhead.
  */
 @Tag("long")
-@Timeout(300)
+@Timeout(TEST_SECONDS_MAX)
 class AgentBenchIT {
     @TempDir
     Path folder;
@@ -48,7 +49,7 @@ class AgentBenchIT {
         var knowing = AgentBench.withAgent(home);
         try (var node = MeasuredNode.start(knowing, folder.resolve("knowing"), List.of("parvi.metrics.interval=1s"))) {
             node.awaitAnswer("POST", "/account/a/deposit", "{\"amount\": 1}");
-            await().atMost(Duration.ofSeconds(60)).until(() -> node.metrics().contains("\npekko_"));
+            await().atMost(WAIT_MAX).until(() -> node.metrics().contains("\npekko_"));
         }
         var options = knowing.options().stream()
                 .filter(option -> !option.contains("experimental"))
@@ -57,7 +58,7 @@ class AgentBenchIT {
         try (var node = MeasuredNode.start(broken, folder.resolve("broken"), List.of("parvi.metrics.interval=1s"))) {
             node.awaitAnswer("POST", "/account/a/deposit", "{\"amount\": 1}");
             node.timed("POST", "/account/a/deposit", "{\"amount\": 1}");
-            await().atMost(Duration.ofSeconds(60)).until(() -> node.metrics().contains("parvi_requests_total"));
+            await().atMost(WAIT_MAX).until(() -> node.metrics().contains("parvi_requests_total"));
         }
     }
 

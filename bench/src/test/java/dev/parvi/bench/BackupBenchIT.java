@@ -1,5 +1,6 @@
 package dev.parvi.bench;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 @Tag("long")
-@Timeout(300)
+@Timeout(TEST_SECONDS_MAX)
 class BackupBenchIT {
     @TempDir
     Path folder;

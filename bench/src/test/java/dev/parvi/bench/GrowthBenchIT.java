@@ -1,5 +1,6 @@
 package dev.parvi.bench;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,7 +15,7 @@ import picocli.CommandLine;
 
 /** Tests that each load is measured, not its speed. */
 @Tag("long")
-@Timeout(300)
+@Timeout(TEST_SECONDS_MAX)
 class GrowthBenchIT {
     @Test
     void a_short_run_measures_each_load(@TempDir Path folder) throws IOException {

@@ -1,6 +1,7 @@
 package dev.parvi.demo;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Page;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the TypeScript package and the sample clients outside the repository, and runs them against nodes. */
 @NullMarked
-@Timeout(600)
+@Timeout(TEST_SECONDS_MAX)
 final class ClientsIT {
     private static final Caller EVE = Caller.of("eve");
 

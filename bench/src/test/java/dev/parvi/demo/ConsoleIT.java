@@ -2,6 +2,7 @@ package dev.parvi.demo;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static dev.parvi.demo.OpenConsole.named;
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
@@ -26,7 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the console with a real Chromium and a real node. */
-@Timeout(300)
+@Timeout(TEST_SECONDS_MAX)
+@Tag("long")
 final class ConsoleIT {
     private static final int BYTES_MAX = 200_000;
     private static final List<String> PAGES = List.of(
@@ -48,7 +50,7 @@ final class ConsoleIT {
     private Page page;
 
     @BeforeAll
-    @Timeout(300)
+    @Timeout(TEST_SECONDS_MAX)
     static void start() throws IOException {
         chromium = OpenConsole.requireChromium();
         cluster = DemoCluster.start(1);
@@ -99,7 +101,6 @@ final class ConsoleIT {
         page.unrouteAll();
     }
 
-    @Tag("long")
     @Test
     void a_page_loads_only_from_its_node_and_is_small() {
         var loaded = page.evaluate("""
@@ -124,7 +125,6 @@ final class ConsoleIT {
                 .sum();
     }
 
-    @Tag("long")
     @Test
     void an_operator_signs_in_with_a_token() {
         // This node is open, so the test refuses requests in its place.
@@ -183,7 +183,6 @@ final class ConsoleIT {
         assertThat(console.table("Events")).containsText("{\"deposited\":{\"amount\":\"8\"}}");
     }
 
-    @Tag("long")
     @Test
     void a_rejection_is_displayed_with_its_message_and_field() {
         console.go("entity/room/r1");
@@ -198,7 +197,6 @@ final class ConsoleIT {
         console.expectComplaints("400");
     }
 
-    @Tag("long")
     @Test
     void a_deletion_is_the_last_command_and_needs_a_confirmation() throws IOException {
         var watch = asked.url() + "/playback/gone/watch";
@@ -220,7 +218,6 @@ final class ConsoleIT {
     }
 
     @Test
-    @Tag("long")
     void a_read_only_console_sends_only_queries(@TempDir Path folder) throws IOException {
         try (var other = TestNode.start(folder)) {
             other.awaitReady();
@@ -239,7 +236,6 @@ final class ConsoleIT {
         }
     }
 
-    @Tag("long")
     @Test
     void types_that_the_node_does_not_serve_are_listed_with_the_most_similar_one() {
         var unserved = "\"unservedTypes\":[{\"type\":\"acount<b>\",\"nearest\":\"account\"}]";
@@ -336,7 +332,6 @@ final class ConsoleIT {
         page.unrouteAll();
     }
 
-    @Tag("long")
     @Test
     void events_appear_as_they_happen() throws IOException {
         page.waitForResponse(
@@ -369,7 +364,6 @@ final class ConsoleIT {
         assertThat(console.row("Consumers", "transfer-steps")).containsText("none");
     }
 
-    @Tag("long")
     @Test
     void an_entity_is_found_by_the_keyboard_alone() {
         page.keyboard().press("n");
@@ -384,7 +378,6 @@ final class ConsoleIT {
         assertThat(page.getByRole(AriaRole.SEARCH).locator("input")).isEmpty();
     }
 
-    @Tag("long")
     @Test
     void an_invalid_address_still_shows_a_page() {
         page.navigate(asked.managementUrl() + "/console/#/entity/%");
@@ -433,7 +426,6 @@ final class ConsoleIT {
 
     @ParameterizedTest
     @EnumSource(names = {"LIGHT", "DARK"})
-    @Tag("long")
     void every_page_is_accessible(ColorScheme colours) {
         try (var other = OpenConsole.of(chromium, asked.managementUrl(), 1200, 800, colours)) {
             for (var each : PAGES) requireAccessible(other, each);
@@ -447,7 +439,6 @@ final class ConsoleIT {
                 .isEmpty();
     }
 
-    @Tag("long")
     @Test
     void pages_fit_the_screen_of_a_phone() {
         try (var phone = OpenConsole.of(chromium, asked.managementUrl(), 360, 740, ColorScheme.DARK)) {

@@ -1,5 +1,6 @@
 package dev.parvi.demo;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a page in a real Chromium that follows an entity. An {@code EventSource} never reconnects after a status other than 200. */
 @Tag("long")
-@Timeout(300)
+@Timeout(TEST_SECONDS_MAX)
 final class EventSourceIT {
     /** A closed stream counts until two heartbeats have been sent. With the default, that is as long as the page waits. */
     private static final String HEARTBEAT = "parvi.http.streams.heartbeat=1s";

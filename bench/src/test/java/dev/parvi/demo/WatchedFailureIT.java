@@ -1,6 +1,7 @@
 package dev.parvi.demo;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 
 import com.microsoft.playwright.options.AriaRole;
 import dev.parvi.testkit.TestNode;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the console while nodes fail. */
 @Tag("long")
-@Timeout(300)
+@Timeout(TEST_SECONDS_MAX)
 final class WatchedFailureIT {
     private static final int ENTITIES = 60;
 

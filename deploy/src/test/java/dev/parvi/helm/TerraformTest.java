@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the Terraform module. Providers would have to be downloaded, so a built-in resource replaces the Helm release and records its
  * arguments.
  */
+@Tag("ci")
 class TerraformTest {
     private static final Path HELM = Path.of("helm").toAbsolutePath();
     private static final Path MODULE = HELM.resolveSibling("terraform");

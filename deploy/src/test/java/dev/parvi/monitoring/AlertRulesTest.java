@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AlertRulesTest {
@@ -19,6 +20,7 @@ class AlertRulesTest {
     private static final Pattern FIRED = Pattern.compile("- alertname: (\\w+)\n +eval_time: \\w+\n +exp_alerts:");
 
     @Test
+    @Tag("ci")
     void each_rule_fires_for_its_problem_and_none_in_a_healthy_cluster() throws Exception {
         Promtool.require();
 

@@ -1,5 +1,7 @@
 package dev.parvi.monitoring;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -27,10 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus scrapes three nodes under load. Tests that it accepts the rules and has data for every query of every dashboard. */
 @Tag("long")
-@Timeout(300)
+@Timeout(TEST_SECONDS_MAX)
 final class PrometheusIT {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration SOON = Duration.ofSeconds(90);
     /** The metrics of features that these nodes do not use. */
     private static final Pattern UNUSED = Pattern.compile("parvi_(backup|standby|kafka|certificate|consumer_timer)_");
 
@@ -63,13 +64,13 @@ final class PrometheusIT {
             cluster.apply(Fault.restart("C"));
             cluster.node("C").awaitReady();
 
-            await().atMost(SOON).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
+            await().atMost(WAIT_MAX).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
                 load(cluster);
                 assertThat(withoutData(url)).isEmpty();
             });
             assertThat(get(url, "/api/v1/rules").at("/data/groups/0/rules")).hasSizeGreaterThan(10);
             // After one late scrape, a target appears to be down until the next one.
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(get(url, "/api/v1/targets").at("/data/activeTargets"))
                             .hasSize(3)
                             .allSatisfy(

@@ -1,5 +1,6 @@
 package dev.parvi.docs;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -55,7 +56,7 @@ class DistributionIT {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            await().atMost(LIMIT)
+            await().atMost(WAIT_MAX)
                     .until(() -> !node.isAlive()
                             || ADDRESS.matcher(Files.readString(output)).find());
             var address = ADDRESS.matcher(Files.readString(output));

@@ -1,5 +1,6 @@
 package dev.parvi.docs;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,6 @@ class FirstServiceDocTest {
     private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(parvi[\\w-]*)</artifactId>");
     private static final Pattern ADDRESS = Pattern.compile("clients +(http://\\S+)");
     private static final String TESTED = "Tests run: 5, Failures: 0, Errors: 0, Skipped: 0";
-    private static final Duration LIMIT = Duration.ofMinutes(5);
 
     @Test
     void a_new_project_passes_its_tests(@TempDir Path folder) throws Exception {
@@ -48,7 +48,7 @@ class FirstServiceDocTest {
         var maven = maven(folder, output, "test", "exec:java", "-Dparvi.arguments=dev --port 0 --management-port 0")
                 .start();
         try {
-            await().atMost(LIMIT)
+            await().atMost(WAIT_MAX)
                     .until(() -> !maven.isAlive()
                             || ADDRESS.matcher(Files.readString(output)).find());
             var log = Files.readString(output);
@@ -65,17 +65,17 @@ class FirstServiceDocTest {
             var changed =
                     original.replace("Quantity(state.getQuantity()).build", "Quantity(-state.getQuantity()).build");
             Files.writeString(source, changed);
-            await().atMost(LIMIT)
+            await().atMost(WAIT_MAX)
                     .ignoreExceptions()
                     .until(() -> send(HttpRequest.newBuilder(item)).equals("{\"quantity\":\"-3\"}"));
 
             Files.writeString(source, changed.replace("-state", "-stat"));
-            await().atMost(LIMIT).until(() -> Files.readString(output).contains("The previous code still runs."));
+            await().atMost(WAIT_MAX).until(() -> Files.readString(output).contains("The previous code still runs."));
             assertThat(Files.readString(output)).contains("Item.java:41: cannot find symbol");
             assertThat(send(HttpRequest.newBuilder(item))).isEqualTo("{\"quantity\":\"-3\"}");
 
             Files.writeString(source, original);
-            await().atMost(LIMIT)
+            await().atMost(WAIT_MAX)
                     .ignoreExceptions()
                     .until(() -> send(HttpRequest.newBuilder(item)).equals("{\"quantity\":\"3\"}"));
         } finally {

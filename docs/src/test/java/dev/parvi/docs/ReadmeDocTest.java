@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("quick")
 class ReadmeDocTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final Markdown README = new Markdown(REPOSITORY.file("README.md"));
@@ -35,10 +36,10 @@ class ReadmeDocTest {
     }
 
     @Test
-    void continuous_integration_runs_the_test_command_of_the_readme_and_no_other() {
+    void continuous_integration_runs_the_test_command_of_the_readme_with_more_tests_and_the_linters() {
         var maven = Pattern.compile("^.*\\bmvnw?\\b.*$", Pattern.MULTILINE);
         var commands = REPOSITORY.file(".ci/run").text().lines().filter(line -> !line.startsWith("#"));
-        assertThat(commands.filter(maven.asPredicate())).containsExactly("./mvnw verify");
+        assertThat(commands.filter(maven.asPredicate())).containsExactly("./mvnw verify -Dtier=ci -Plint");
     }
 
     @ParameterizedTest
@@ -55,6 +56,7 @@ class ReadmeDocTest {
     }
 
     @Test
+    @Tag("ci")
     void a_node_does_what_the_readme_shows_and_keeps_its_state_after_a_kill(@TempDir Path directory) {
         var commands = README.commands().stream()
                 .takeWhile(command -> !isCluster(command))

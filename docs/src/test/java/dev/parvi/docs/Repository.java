@@ -42,8 +42,7 @@ record Repository(Path root, List<SourceFile> files) {
      * and data, are excluded by name.
      */
     private static Stream<String> paths(Path root) {
-        var listed = Shell.run(
-                root, Duration.ofSeconds(30), "git", "ls-files", "-z", "-co", "--exclude-standard", "--", ".");
+        var listed = Shell.run(root, Duration.ofMinutes(5), "bash", "-c", "git ls-files -z -co --exclude-standard .");
         if (listed.exitCode() == 0)
             return Stream.of(listed.output().split("\0")).filter(path -> !path.isEmpty());
         try (var all = Files.walk(root)) {

@@ -10,12 +10,14 @@ import dev.parvi.http.proto.Everything;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every row is a request that must be refused with a problem that names the cause, and must store nothing. */
+@Tag("quick")
 class BadInputTableIT {
     private static final TestHttpServer SERVER = TestHttpServer.start();
     private static final int BODY_MAX = 1 << 20;

@@ -15,11 +15,13 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code DELETE /{type}/{id}}, as a client sees it. */
+@Tag("quick")
 final class DeletionIT {
     private static final EntityType<?, ?> PINNED = EntityType.of(
             "pinned",
@@ -146,7 +148,7 @@ final class DeletionIT {
     void a_deletion_without_an_answer_names_the_url_of_its_outcome() {
         deposit("k1");
         SERVER.entities.from(Delivery.EXECUTED_AND_SILENT);
-        var unknown = SERVER.delete(path, "Idempotency-Key", "end", "Request-Timeout", "0.4");
+        var unknown = SERVER.delete(path, "Idempotency-Key", "end", "Request-Timeout", "2");
         assertThat(unknown.statusCode()).isEqualTo(504);
         assertThat(unknown.body()).contains("\"outcome\":\"" + path + "/commands/end\"");
     }

@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that long responses are compressed for clients that accept gzip, with the same content. */
+@Tag("quick")
 class GzipIT {
     private static final TestHttpServer SERVER = TestHttpServer.start();
     private static final String LONG = "x".repeat(5_000);

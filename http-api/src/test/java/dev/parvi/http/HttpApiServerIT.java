@@ -17,6 +17,7 @@ import java.util.List;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract of {@code docs/http.md}, header by header. */
 @Isolated("counts the threads that are started")
+@Tag("quick")
 class HttpApiServerIT {
     private static final TestHttpServer SERVER = TestHttpServer.start();
     private static int ids;

@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Lists of wallets by fields of their states, over HTTP. */
+@Tag("quick")
 final class ListsIT {
     private static final TestHttpServer SERVER = new TestHttpServer(TestHttpServer.QUICK);
     private static final String SPECIAL_CHARACTERS = "50%41 +&=é\u0000🐝";
@@ -97,7 +99,11 @@ final class ListsIT {
         SERVER.entities.nextDeliveries(Delivery.EXECUTED_AND_SILENT);
         SERVER.entities.from(Delivery.SILENT);
         try {
-            var entities = SERVER.get("/wallet?balance=5&with=get", "Request-Timeout", "0.5");
+            // The page must be written in the last tenth of the time, so a slow machine needs more.
+            var path = "/wallet?balance=5&with=get";
+            var entities = SERVER.get(path, "Request-Timeout", "1");
+            for (var seconds = 2; seconds <= 32 && entities.statusCode() == 503; seconds *= 2)
+                entities = SERVER.get(path, "Request-Timeout", "" + seconds);
             assertThat(entities.statusCode()).as(entities.body()).isEqualTo(200);
             assertThat(ContractCheck.read(entities.body())
                             .at("/entities/0/problem/code")

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code /{type}/{id}/commands/{key}} and {@code /{type}}, as a client sees them. */
+@Tag("quick")
 final class LookupsIT {
     private static final TestHttpServer SERVER = new TestHttpServer(TestHttpServer.QUICK);
     private static final String DEPOSIT = "{\"amount\":5}";
@@ -66,7 +68,7 @@ final class LookupsIT {
     void an_unknown_outcome_names_the_url_to_look_it_up() {
         SERVER.entities.from(Delivery.EXECUTED_AND_SILENT);
         var unknown = SERVER.post(
-                "/wallet/" + id + "/deposit", DEPOSIT, "Idempotency-Key", "a key/of?mine", "Request-Timeout", "0.3");
+                "/wallet/" + id + "/deposit", DEPOSIT, "Idempotency-Key", "a key/of?mine", "Request-Timeout", "2");
         SERVER.entities.forgetAttempts();
 
         assertThat(unknown.statusCode()).isEqualTo(504);

@@ -10,11 +10,13 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the static pages: the OpenAPI document and the explorer. */
+@Tag("quick")
 class PagesIT {
     private static final TestHttpServer SERVER = TestHttpServer.start();
     private static final Pattern LINK = Pattern.compile("(?:src|href)=\"([^\"]+)\"");

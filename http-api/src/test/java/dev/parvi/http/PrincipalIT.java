@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.entity.EntityCommand;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests principals from the header of a proxy. */
+@Tag("quick")
 class PrincipalIT {
     private static final TestHttpServer SERVER = new TestHttpServer("parvi.http.principal-header = X-Auth-User");
 

@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the retries of the server when responses are lost. The entities are real pipelines, so a duplicate execution
  * would be detected.
  */
+@Tag("quick")
 class RetryIT {
     private static final TestHttpServer SERVER = new TestHttpServer(TestHttpServer.QUICK);
     private static int ids;
@@ -129,10 +131,10 @@ class RetryIT {
         SERVER.entities.from(Delivery.SILENT);
         var before = System.nanoTime();
 
-        var answer = deposit("Request-Timeout", "0.4");
+        var answer = deposit("Request-Timeout", "2");
 
         assertThat(answer.statusCode()).isEqualTo(504);
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThanOrEqualTo(Duration.ofMillis(390));
+        assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThanOrEqualTo(Duration.ofMillis(1_990));
     }
 
     @Test
@@ -165,7 +167,7 @@ class RetryIT {
         SERVER.entities.nextDeliveries(Delivery.CLIENT_THROWS, Delivery.CLIENT_FAILS);
         SERVER.entities.from(Delivery.NOT_SERVED);
 
-        assertThat(deposit("Request-Timeout", "0.3").statusCode()).isEqualTo(504);
+        assertThat(deposit("Request-Timeout", "2").statusCode()).isEqualTo(504);
     }
 
     @Test

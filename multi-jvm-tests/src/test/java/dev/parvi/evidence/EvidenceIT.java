@@ -13,6 +13,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** Tests that clients see no error and lose nothing. Waiting times depend on the machine, so they are only printed. */
+@Tag("long")
 class EvidenceIT {
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(12);
 
@@ -31,7 +32,6 @@ class EvidenceIT {
 
     /** Runs alone: the default request timeout is a deadline that nodes can miss if other clusters use the same processors. */
     @ResourceLock(Resources.GLOBAL)
-    @Tag("long")
     @Test
     void clients_of_the_other_nodes_see_no_error_when_one_is_killed_or_all_are_replaced() {
         try (var measuredCluster = MeasuredCluster.start(folder, List.of("--set", "parvi.node.drain.notice=5s"))) {

@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that nodes of a long suite map the classes of the libraries and of the test into memory. */
 class ArchivedClassesIT {
-    private static final Duration ARCHIVE_MAX = Duration.ofSeconds(120);
     private static final int ENOUGH_STARTS = 4;
 
     @TempDir
@@ -28,7 +28,7 @@ class ArchivedClassesIT {
     @Test
     void a_node_starts_from_an_archive_once_there_is_one() {
         for (var n = 0; n < ENOUGH_STARTS; n++) start("first" + n).close();
-        await().atMost(ARCHIVE_MAX).pollInterval(Duration.ofSeconds(3)).untilAsserted(() -> {
+        await().atMost(WAIT_MAX).pollInterval(Duration.ofSeconds(3)).untilAsserted(() -> {
             var classes = Files.createTempFile(folder, "classes", ".log");
             try (var node = start("next", "-Xlog:class+load:file=" + classes)) {
                 node.awaitReady();

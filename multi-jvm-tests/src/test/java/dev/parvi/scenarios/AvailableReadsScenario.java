@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queries while the store is away, while a node is paused, and while both are. The paused node is never removed. */
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
         ownStore = true,
         settings = {"parvi.node.failure.acceptable-pause=10m", "parvi.node.consumers=off"})
 @NullMarked
+@Tag("long")
 class AvailableReadsScenario {
     private static final int ACCOUNTS = 12;
     private static final String BALANCE = "{\"balance\":\"5\"}";

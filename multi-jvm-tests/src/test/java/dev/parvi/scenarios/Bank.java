@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +26,7 @@ record Bank(TestNode node) {
     static final String CONSUMER = "transfer-steps";
 
     static ConditionFactory eventually() {
-        return await().atMost(Duration.ofMinutes(3))
+        return await().atMost(WAIT_MAX)
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200));

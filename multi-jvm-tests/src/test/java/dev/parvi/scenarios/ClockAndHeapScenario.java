@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** {@code {A, B, C}} under load: a clock is wrong, a heap is full. */
 final class ClockAndHeapScenario {
-    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int CLIENTS = 6;
     private static final int ENTITIES = 40;
     private static final int MORE = 100;
@@ -56,7 +56,7 @@ final class ClockAndHeapScenario {
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
         awaitMore();
         cluster.apply(Fault.exhaustHeap("A"));
-        await().atMost(TIMEOUT).until(() -> !cluster.node("A").isAlive());
+        await().atMost(WAIT_MAX).until(() -> !cluster.node("A").isAlive());
         assertThat(cluster.node("A").exitCode()).isEqualTo(OUT_OF_MEMORY);
         assertThat(Files.readString(cluster.node("A").log())).contains("Terminating due to java.lang.OutOfMemoryError");
         awaitMore();
@@ -66,12 +66,12 @@ final class ClockAndHeapScenario {
 
     private void awaitMore() {
         var enough = history.size() + MORE;
-        await().atMost(TIMEOUT).until(() -> history.size() >= enough);
+        await().atMost(WAIT_MAX).until(() -> history.size() >= enough);
     }
 
     /** Waits until the node stores events with the time of its changed clock. */
     private static void awaitAhead(TestNode node, Driver driver, long minutes) {
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
+        await().atMost(WAIT_MAX).ignoreExceptions().until(() -> {
             var date = TestNode.send("GET", node.url() + "/account/e0", "")
                     .headers()
                     .firstValue("Date")

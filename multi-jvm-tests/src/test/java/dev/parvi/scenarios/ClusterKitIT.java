@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -71,7 +72,7 @@ final class ClusterKitIT {
     @ClusterTest(nodes = 3)
     void in_a_partition_the_majority_continues(TestCluster cluster) throws IOException {
         cluster.apply(Fault.partition("A | B C"));
-        await().atMost(TIMEOUT).until(() -> !cluster.node("A").isAlive());
+        await().atMost(WAIT_MAX).until(() -> !cluster.node("A").isAlive());
         assertThat(depositWithRetries(cluster, "C", "k1")).isEqualTo("1");
         for (var n = 2; n <= 20; n++)
             assertThat(depositWithRetries(cluster, n % 2 == 0 ? "B" : "C", "k" + n))
@@ -130,7 +131,7 @@ final class ClusterKitIT {
         var group = groupOf(cluster.process("A"));
         for (var n = 2; n <= 20; n++)
             assertThat(depositWithRetries(cluster, "C", "k" + n)).isEqualTo("" + n);
-        await().atMost(TIMEOUT).until(() -> throttleCount(group) > 0);
+        await().atMost(WAIT_MAX).until(() -> throttleCount(group) > 0);
         cluster.apply(Fault.feed("A"));
         assertThat(depositWithRetries(cluster, "C", "k21")).isEqualTo("21");
         cluster.apply(Fault.restart("A"));
@@ -158,7 +159,7 @@ final class ClusterKitIT {
     }
 
     private static String depositWithRetries(TestCluster cluster, String node, String key) {
-        return await().atMost(TIMEOUT)
+        return await().atMost(WAIT_MAX)
                 .ignoreExceptions()
                 .until(() -> deposit(cluster, node, key), revision -> !revision.isEmpty());
     }
@@ -259,7 +260,7 @@ final class ClusterKitIT {
             var node = Long.parseLong(lines.readLine());
             assertThat(runningPids()).contains(node);
             test.destroyForcibly();
-            await().atMost(TIMEOUT).until(() -> !runningPids().contains(node));
+            await().atMost(WAIT_MAX).until(() -> !runningPids().contains(node));
         }
     }
 
@@ -314,7 +315,7 @@ final class ClusterKitIT {
             assertThat(depositWithRetries(cluster, "A", "k1")).isEqualTo("1");
             cluster.apply(Fault.stopStore());
             assertThat(statusOf(cluster, "A", "k2")).isIn(503, 504);
-            await().atMost(TIMEOUT).until(() -> statusOf(cluster, "B", "k3") == 503);
+            await().atMost(WAIT_MAX).until(() -> statusOf(cluster, "B", "k3") == 503);
             cluster.apply(Fault.startStore());
             for (var n = 2; n <= 3; n++)
                 assertThat(depositWithRetries(cluster, "B", "k" + n)).isEqualTo("" + n);

@@ -7,11 +7,13 @@ import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On Cassandra, conditional writes of nodes that start together may time out. */
 @NullMarked
+@Tag("long")
 class ContendedStartIT {
     @Test
     void a_node_starts_although_writes_to_the_catalogs_time_out(@TempDir Path data) throws IOException {

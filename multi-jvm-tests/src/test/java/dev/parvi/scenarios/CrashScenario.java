@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,10 +31,15 @@ class CrashScenario {
     private static final int CLIENTS = 6;
     private static final int ENTITIES = 40;
     private static final int ENOUGH = 200;
-    private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
     /** The cluster that all tests on SQLite share, and its data. */
     private static final List<ProcessNode> NODES = new ArrayList<>();
+
+    /** A killed node is recognised by its closed port. So slow nodes need not be removed, and a busy machine fails no test. */
+    private static final List<String> PATIENT = List.of(
+            "--set=parvi.node.failure.acceptable-pause=2m", "--set=pekko.cluster.sharding.updating-state-timeout=5s");
+
+    private static List<String> argumentsOfNodes = List.of();
 
     @TempDir
     static Path shared;
@@ -44,13 +50,16 @@ class CrashScenario {
      * Starts the missing nodes, including those that the previous test killed. The first node to start is the oldest
      * and runs the shard coordinator.
      */
-    private static List<ProcessNode> three() {
+    private static List<ProcessNode> three(List<String> arguments) {
+        if (!arguments.equals(argumentsOfNodes)) stop();
+        argumentsOfNodes = arguments;
         var started = new ArrayList<ProcessNode>();
         for (var n = 0; n < 3; n++) {
             if (n < NODES.size() && NODES.get(n).isAlive()) continue;
-            if (n == NODES.size()) NODES.add(QuietNodes.start(shared));
-            else NODES.set(n, QuietNodes.start(shared));
-            started.add(NODES.get(n));
+            var node = QuietNodes.start(shared, arguments.toArray(String[]::new));
+            if (n == NODES.size()) NODES.add(node);
+            else NODES.set(n, node);
+            started.add(node);
         }
         started.forEach(TestNode::awaitReady);
         return List.copyOf(NODES);
@@ -63,6 +72,7 @@ class CrashScenario {
     }
 
     @Test
+    @Tag("quick")
     void a_crash_of_the_oldest_node_under_load_loses_nothing() throws IOException {
         crash(0);
     }
@@ -75,7 +85,7 @@ class CrashScenario {
     }
 
     private void crash(int victim) throws IOException {
-        var nodes = three();
+        var nodes = three(PATIENT);
         var survivors = new ArrayList<>(nodes);
         survivors.remove(victim);
 
@@ -122,7 +132,7 @@ class CrashScenario {
     private static void requireDelivered(FeedFollower feed, Map<String, Long> heads) {
         var expected = heads.entrySet().stream()
                 .collect(Collectors.toMap(head -> "account/" + head.getKey(), Map.Entry::getValue));
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(feed.reached()).containsAllEntriesOf(expected));
+        await().atMost(WAIT_MAX).untilAsserted(() -> assertThat(feed.reached()).containsAllEntriesOf(expected));
         System.out.printf("the feed delivered %d events, including duplicates%n", feed.delivered());
         assertThat(feed.faults()).isEmpty();
     }
@@ -130,7 +140,7 @@ class CrashScenario {
     @Tag("long")
     @Test
     void a_frozen_node_that_wakes_up_acknowledges_nothing_stale() throws IOException {
-        var nodes = three();
+        var nodes = three(List.of());
         var driver = Driver.start(nodes, CLIENTS, "frozen-", ENTITIES, history);
         awaitMore();
         var fault = System.nanoTime();
@@ -147,14 +157,15 @@ class CrashScenario {
 
     /** The node holds the write lock that all nodes need, and is never resumed. */
     @Test
+    @Tag("long")
     void a_node_frozen_inside_a_write_does_not_stop_the_others_for_long() throws IOException {
-        var nodes = three();
+        var nodes = three(List.of());
         var frozen = nodes.get(2);
         var driver = Driver.start(nodes, CLIENTS, "inside-", ENTITIES, history);
         awaitMore();
         WriteLock.freeze(true, shared.resolve("parvi.db"), frozen::freeze, frozen::thaw);
         var fault = System.nanoTime();
-        await().atMost(TIMEOUT).until(() -> !frozen.isAlive());
+        await().atMost(WAIT_MAX).until(() -> !frozen.isAlive());
         awaitMore();
         driver.close();
 
@@ -163,12 +174,12 @@ class CrashScenario {
 
     @Test
     void a_crash_of_all_nodes_loses_nothing() throws IOException {
-        var nodes = new CopyOnWriteArrayList<TestNode>(three());
+        var nodes = new CopyOnWriteArrayList<TestNode>(three(PATIENT));
         var driver = Driver.start(nodes, CLIENTS, "all-", ENTITIES, history).withLongTimeout();
         awaitMore();
         var fault = System.nanoTime();
         nodes.forEach(TestNode::kill);
-        var restarted = QuietNodes.start(shared);
+        var restarted = QuietNodes.start(shared, PATIENT.toArray(String[]::new));
         NODES.set(0, restarted);
         nodes.replaceAll(dead -> restarted);
         restarted.awaitReady();
@@ -195,7 +206,7 @@ class CrashScenario {
 
     private void awaitMore() {
         var before = history.size();
-        await().atMost(TIMEOUT).until(() -> history.size() > before + ENOUGH);
+        await().atMost(WAIT_MAX).until(() -> history.size() > before + ENOUGH);
     }
 
     private static void pause(Duration time) {

@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletes entities while nodes crash. An acknowledged deletion is permanent and leaves no data of the entity. */
+@Tag("long")
 class DeletionScenario {
     private static final String[] SNAPSHOT_OFTEN = {"--set", "parvi.sharding.snapshot-every=3"};
     private static final int CLIENTS = 5;
@@ -50,7 +52,6 @@ class DeletionScenario {
         crashAt("deleteTo", 8);
     }
 
-    @Tag("long")
     @Test
     void a_crash_between_the_removal_of_events_and_of_snapshots_brings_nothing_back() throws IOException {
         crashAt("deleteSnapshots", 1);
@@ -77,7 +78,7 @@ class DeletionScenario {
             assertThat(watch(first, "k" + n).statusCode()).isEqualTo(200);
 
         assertThatThrownBy(() -> Viewers.deletion(first, "a", "end")).isInstanceOf(IOException.class);
-        await().atMost(Duration.ofSeconds(180)).until(() -> !first.isAlive());
+        await().atMost(WAIT_MAX).until(() -> !first.isAlive());
         assertThat(stored(store)).as("the crash happened at the intended point").hasSize(events);
         assertThat(hasSnapshot(store)).isTrue();
 
@@ -94,7 +95,6 @@ class DeletionScenario {
         assertThat(hasSnapshot(store)).isFalse();
     }
 
-    @Tag("long")
     @ParameterizedTest(name = "'{A, B, C}' delete under load, {0} => deletions are permanent")
     @ValueSource(strings = {"kill -9 of one node", "kill -9 of all, restart of one"})
     void deletions_under_load_and_a_fault_are_permanent(String fault) throws IOException {
@@ -109,13 +109,11 @@ class DeletionScenario {
         judge(fault, witnesses, "sqlite:" + data.resolve("parvi.db"));
     }
 
-    @Tag("long")
     @Test
     void deletions_under_load_and_a_freeze_are_permanent() throws IOException {
         deletions_under_load_and_a_fault_are_permanent("freeze of one node for 10 s");
     }
 
-    @Tag("long")
     @Test
     void deletions_under_load_and_a_crash_are_permanent_on_cassandra() throws IOException, InterruptedException {
         try (var servers = CassandraServers.start(1, data.resolve("cassandra"), progress -> {})) {
@@ -171,7 +169,7 @@ class DeletionScenario {
     private void requireDeleted(TestNode witness, Map.Entry<String, Deletions.Deleted> end) throws IOException {
         var viewer = end.getKey();
         // A node that is not serving yet returns 503. Any other status is final.
-        var read = await().atMost(Duration.ofSeconds(180))
+        var read = await().atMost(WAIT_MAX)
                 .failFast(
                         () -> assertThat(witness.isAlive()).as(witness::logged).isTrue())
                 .ignoreExceptionsInstanceOf(IOException.class)
@@ -228,7 +226,7 @@ class DeletionScenario {
     }
 
     private void awaitEnough() {
-        await().atMost(Duration.ofSeconds(90))
+        await().atMost(WAIT_MAX)
                 .until(() -> deletions.size() > ENOUGH && deletions.deleted().size() > ENOUGH_DELETED);
     }
 

@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code {A, B, C}} under load while the disk of their store fails. */
 final class DiskScenario {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int CLIENTS = 6;
     private static final int ENTITIES = 40;
     private static final int ENOUGH = 200;
@@ -34,9 +34,9 @@ final class DiskScenario {
     private final History history = new History();
     private final AtomicInteger keys = new AtomicInteger();
 
-    @Tag("long")
     @Test
     @ClusterTest(needs = Needs.DISK)
+    @Tag("long")
     void a_power_loss_loses_nothing(TestCluster cluster) throws IOException {
         var driver = loaded(cluster);
         cluster.apply(Fault.losePower());
@@ -57,8 +57,8 @@ final class DiskScenario {
     }
 
     /** The control: a store that does not sync loses acknowledged commands. */
-    @Tag("long")
     @Test
+    @Tag("long")
     void without_a_sync_a_power_loss_loses_acknowledged_commands(@TempDir Path folder) throws IOException {
         var store = "unsynced:sqlite:" + TestCluster.dataIn(folder).resolve("parvi.db");
         try (var cluster = TestCluster.start(folder, 1, List.of("--store", store), Set.of(Needs.DISK))) {
@@ -76,9 +76,9 @@ final class DiskScenario {
         }
     }
 
-    @Tag("long")
     @Test
     @ClusterTest(needs = Needs.DISK)
+    @Tag("long")
     void failed_disk_writes_are_not_acknowledged(TestCluster cluster) throws IOException {
         var driver = loaded(cluster);
         cluster.apply(Fault.slowDisk(Duration.ofMillis(10)));
@@ -88,7 +88,7 @@ final class DiskScenario {
         cluster.apply(Fault.mendDisk());
 
         cluster.apply(Fault.fillDisk());
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .untilAsserted(() ->
                         assertThat(deposit(cluster, "A", SHORT).statusCode()).isIn(RETRYABLE));
         assertThat(answers(cluster, SHORT))
@@ -98,13 +98,13 @@ final class DiskScenario {
             assertThat(TestNode.send("GET", node.url() + "/account/e0", "").statusCode())
                     .isEqualTo(200);
         cluster.apply(Fault.clearDisk());
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(answers(cluster, SHORT)).containsOnly(200));
         assertThat(cluster.nodes()).allMatch(TestNode::isAlive);
 
         cluster.apply(Fault.failDisk());
         // A node detects the failure only when it writes.
-        await().atMost(TIMEOUT).untilAsserted(() -> {
+        await().atMost(WAIT_MAX).untilAsserted(() -> {
             assertThat(answers(cluster, SHORT)).isSubsetOf(RETRYABLE);
             assertThat(cluster.nodes()).allMatch(DiskScenario::hasStopped);
         });
@@ -116,7 +116,7 @@ final class DiskScenario {
 
     private Driver loaded(TestCluster cluster) {
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history).withLongTimeout();
-        await().atMost(TIMEOUT).until(() -> history.size() > ENOUGH);
+        await().atMost(WAIT_MAX).until(() -> history.size() > ENOUGH);
         return driver;
     }
 

@@ -1,6 +1,8 @@
 package dev.parvi.scenarios;
 
 import static dev.parvi.scenarios.ScatteredNodes.managementPort;
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,7 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests cluster formation from only a DNS name, as in a StatefulSet. */
-@Timeout(900)
+@Timeout(TEST_SECONDS_MAX)
+@Tag("long")
 final class DnsFormationIT {
     private static final String NAME = "_management._tcp.nodes.parvi.test";
     /** A node that may form a cluster alone does so before it has sent this many queries. */
@@ -46,7 +49,6 @@ final class DnsFormationIT {
         names.close();
     }
 
-    @Tag("long")
     @Test
     void nodes_that_start_at_once_form_one_cluster_and_again_after_all_have_died() throws IOException {
         for (var n = 0; n < 3; n++) list(nodes.add(3));
@@ -63,19 +65,17 @@ final class DnsFormationIT {
                 .isEqualTo("{\"balance\":\"1\"}");
     }
 
-    @Tag("long")
     @Test
     void one_of_three_nodes_forms_no_cluster_until_it_finds_another() throws IOException {
         list(nodes.add(3));
         var asked = names.asked();
-        await().atMost(TestNode.START_MAX).until(() -> names.asked() > asked + MANY);
+        await().atMost(WAIT_MAX).until(() -> names.asked() > asked + MANY);
         assertThat(nodes.get(0).isAlive()).isTrue();
         assertThat(nodes.isMember(0)).isFalse();
         list(nodes.add(3));
         nodes.awaitOneCluster();
     }
 
-    @Tag("long")
     @Test
     void a_majority_forms_the_cluster_and_later_nodes_join_it() {
         for (var n = 0; n < 2; n++) list(nodes.add(3));
@@ -85,7 +85,6 @@ final class DnsFormationIT {
     }
 
     /** In a pod, the name of a service is enough, because the resolver appends the search domains. */
-    @Tag("long")
     @Test
     void a_short_name_is_resolved_with_the_search_domains() {
         var shortly = new String[] {
@@ -106,7 +105,6 @@ final class DnsFormationIT {
     }
 
     /** The control: only the required majority prevents one of three nodes from forming its own cluster. */
-    @Tag("long")
     @Test
     void a_node_that_requires_no_majority_forms_a_cluster_alone() throws IOException {
         list(nodes.add(3, "parvi.node.formation.required-contact-points=1"));

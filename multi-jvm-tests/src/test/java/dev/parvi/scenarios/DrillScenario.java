@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class DrillScenario {
 
     /** With this seed, a kill and a restart fit into the short time. */
     @Test
+    @Tag("long")
     void a_drill_passes_and_writes_its_report() throws Exception {
         var drill = drill("--seed", "1", "--seconds", "19", "--nodes", "2", "--only", "kill-one");
 

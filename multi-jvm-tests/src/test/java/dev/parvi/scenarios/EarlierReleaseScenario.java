@@ -1,6 +1,7 @@
 package dev.parvi.scenarios;
 
 import static dev.parvi.scenarios.NodeApi.eventually;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -180,7 +181,7 @@ class EarlierReleaseScenario {
 
     private static void awaitReady(Node node) {
         eventually()
-                .atMost(TestNode.START_MAX)
+                .atMost(WAIT_MAX)
                 .failFast("the node has ended", () -> !node.process.isAlive())
                 .until(() -> isReady(node));
     }

@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -72,7 +73,7 @@ final class ExplainScenario {
     void a_healthy_entity_has_no_findings() throws IOException {
         deposit("well", "k1");
         for (var node : nodes)
-            await().atMost(TIMEOUT)
+            await().atMost(WAIT_MAX)
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .untilAsserted(() -> assertThat(explain(node, "account/well"))
                             .contains("\"phase\":\"LIVE\"", "\"revision\":\"1\"", "\"findings\":[]")
@@ -137,7 +138,7 @@ final class ExplainScenario {
 
         last.freeze();
         // Liveness checks must not wait behind requests that take seconds.
-        await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+        await().atMost(WAIT_MAX).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
             var many = askedByMany(lost.get(0));
             assertThat(status(nodes.get(0).managementUrl() + "/alive")).isEqualTo(200);
             var isFirst = many.stream().anyMatch(answer -> !answer.isDone());
@@ -147,7 +148,7 @@ final class ExplainScenario {
         assertThat(explain(nodes.get(0), lost.get(0)))
                 .contains("\"code\":\"shard-without-owner\"", "\"stored\":{\"revision\":\"1\"");
         last.kill();
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(
                         () -> assertThat(explain(nodes.get(0), lost.get(0))).contains("\"findings\":[]"));
@@ -182,7 +183,7 @@ final class ExplainScenario {
     /** Requires that each node reports only this finding while it receives repeated requests. */
     private static void finds(String entity, String code, Request request) {
         for (var node : nodes)
-            await().atMost(TIMEOUT)
+            await().atMost(WAIT_MAX)
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .untilAsserted(() -> {
                         for (var n = 0; n < ENOUGH; n++) request.send();

@@ -11,12 +11,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a standby whose primary is lost finishes its processes, and that {@code parvi lost} lists what the clients miss. */
 @NullMarked
+@Tag("long")
 class FailoverScenario {
     private static final int HAS_LOST = 6;
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class FreezeAndCutScenario {
     }
 
     @Test
+    @Tag("long")
     void on_three_cassandra_servers_nothing_is_lost() throws IOException {
         var contact = ring().contactPoint();
         var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/scenario";
@@ -91,6 +93,7 @@ class FreezeAndCutScenario {
 
     /** The control: without fencing, the scenario must produce revisions that were acknowledged twice, or unreadable entities. */
     @Test
+    @Tag("long")
     void without_fencing_acknowledged_commands_are_lost() throws IOException {
         var evidence = untilShown(
                 tries -> freezeAndCut("SQLite without fencing", "unfenced:" + file(), List.of()),
@@ -101,6 +104,7 @@ class FreezeAndCutScenario {
 
     /** The second control shows why fencing is needed: it uses Pekko's journal on the same Cassandra cluster. */
     @Test
+    @Tag("long")
     void with_the_stock_journal_on_three_cassandra_servers_acknowledged_commands_are_lost() throws IOException {
         var evidence = untilShown(
                 tries -> {

@@ -1,6 +1,8 @@
 package dev.parvi.scenarios;
 
 import static dev.parvi.scenarios.ScatteredNodes.managementPort;
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,7 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests cluster formation through the Kubernetes API, with Pekko's discovery. */
-@Timeout(900)
+@Timeout(TEST_SECONDS_MAX)
+@Tag("long")
 final class KubernetesFormationIT {
     private static final String LISTED = "Nodes listed by Kubernetes for app.kubernetes.io/instance=parvi: ";
 
@@ -51,7 +54,6 @@ final class KubernetesFormationIT {
             assertThat(nodes.get(n).logged()).contains(LISTED).doesNotContain(LISTED + 3, LISTED + 4);
     }
 
-    @Tag("long")
     @Test
     void one_of_three_nodes_alone_forms_no_cluster() {
         list(nodes.add(3, "parvi.node.formation.give-up-after=20s"));
@@ -60,14 +62,12 @@ final class KubernetesFormationIT {
         assertThat(nodes.get(0).logged()).contains(LISTED + 1);
     }
 
-    @Tag("long")
     @Test
     void a_node_without_permission_to_list_pods_reports_it() {
         api.deny();
         var node = nodes.add(3);
 
-        await().atMost(TestNode.START_MAX)
-                .untilAsserted(() -> assertThat(node.logged()).contains(PodsApi.DENIED));
+        await().atMost(WAIT_MAX).untilAsserted(() -> assertThat(node.logged()).contains(PodsApi.DENIED));
     }
 
     private void list(TestNode node) {

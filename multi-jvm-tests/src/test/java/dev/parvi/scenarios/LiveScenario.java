@@ -1,10 +1,10 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.parvi.client.ClientOptions;
 import dev.parvi.client.ParviClient;
 import dev.parvi.scenarios.pockets.Amount;
 import dev.parvi.scenarios.pockets.Pockets;
@@ -17,7 +17,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares totals and the last pushed values with a model, after random commands during which the other node is killed. */
 @NullMarked
+@Tag("long")
 class LiveScenario {
     private static final int PROFILES = 20;
     private static final List<String> NOTES = List.of("a", "b", "c");
@@ -61,13 +61,11 @@ class LiveScenario {
     }
 
     @Test
-    @Tag("long")
     void on_postgres() throws Exception {
         run(TestStore.POSTGRES);
     }
 
     @Test
-    @Tag("long")
     void on_cassandra() throws Exception {
         run(TestStore.CASSANDRA);
     }
@@ -76,8 +74,9 @@ class LiveScenario {
         try (var site = new Site(kind, folder)) {
             var cluster = site.startNodes(3, Pockets.arguments(folder));
             var url = cluster.node("B").url();
-            try (var client = ParviClient.connect(
-                            ClientOptions.of(URI.create(url)).withTimeout(Duration.ofMinutes(3)));
+            // Cold nodes can take longer than the client's timeout to start a shard.
+            for (var n = 0; n < PROFILES; n++) cluster.node("B").awaitAnswer("GET", url + "/profile/p" + n, "");
+            try (var client = ParviClient.connect(URI.create(url));
                     var lines = open(url)) {
                 var reading =
                         CompletableFuture.runAsync(() -> lines.forEach(this::onLine), task -> new Thread(task).start());
@@ -91,8 +90,8 @@ class LiveScenario {
                                 1 + random.nextInt(99),
                                 NOTES.get(random.nextInt(NOTES.size())));
                     }
-                    await().atMost(Duration.ofMinutes(1)).untilAsserted(this::requirePushed);
-                    var once = await().atMost(Duration.ofMinutes(1))
+                    await().atMost(WAIT_MAX).untilAsserted(this::requirePushed);
+                    var once = await().atMost(WAIT_MAX)
                             .until(
                                     () -> TestNode.send("GET", url + TOTALS, ""),
                                     response -> response.statusCode() != 503);

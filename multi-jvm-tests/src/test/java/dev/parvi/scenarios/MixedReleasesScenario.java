@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code roll A B C}: two releases of an application in one cluster. The second one adds a command, an event and two fields. */
 @Order(3)
+@Tag("long")
 class MixedReleasesScenario {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int ENTITIES = 24;
@@ -82,7 +84,7 @@ class MixedReleasesScenario {
                     .isFalse();
             assertThat(client.acknowledged).isPositive();
             acknowledged += client.acknowledged;
-            var doubled = await().atMost(TIMEOUT)
+            var doubled = await().atMost(WAIT_MAX)
                     .ignoreExceptions()
                     .until(
                             () -> ask("POST", 0, client.id + "/double", "{}", "Idempotency-Key", "double"),
@@ -93,7 +95,6 @@ class MixedReleasesScenario {
     }
 
     /** The coordinator of the type runs on the oldest node, which an update replaces only after the new nodes are ready. */
-    @Tag("long")
     @Test
     void a_node_that_adds_a_type_is_ready_before_the_type_has_a_coordinator() throws IOException {
         nodes.add(start(first).awaitReady());
@@ -106,7 +107,6 @@ class MixedReleasesScenario {
     }
 
     /** A node that cannot read an event must not skip it. */
-    @Tag("long")
     @Test
     void an_event_of_the_newer_release_is_never_misread_by_the_older_one() throws IOException {
         nodes.add(start(first).awaitReady());
@@ -116,7 +116,7 @@ class MixedReleasesScenario {
             accept("e" + id + "/add", "{\"amount\":3}", "add");
             var path = "e" + id + "/double";
             // On a busy machine, the outcome of an attempt can be unknown.
-            var answer = await().atMost(TIMEOUT)
+            var answer = await().atMost(WAIT_MAX)
                     .until(
                             () -> ask("POST", 1, path, "{}", "Idempotency-Key", "double"),
                             each -> each.statusCode() != 504);
@@ -134,7 +134,7 @@ class MixedReleasesScenario {
         for (var id = 0; id < ENTITIES; id++) {
             var expected = total(doubled.contains(id) ? 6 : 3);
             var entity = "e" + id;
-            await().atMost(TIMEOUT)
+            await().atMost(WAIT_MAX)
                     .ignoreExceptions()
                     .untilAsserted(
                             () -> assertThat(ask("GET", 0, entity, "").body()).isEqualTo(expected));
@@ -143,7 +143,7 @@ class MixedReleasesScenario {
     }
 
     private void requireNotMisread(int id, boolean isDoubled) {
-        var answer = await().atMost(TIMEOUT)
+        var answer = await().atMost(WAIT_MAX)
                 .ignoreExceptions()
                 .until(
                         () -> ask("GET", 0, "e" + id, ""),
@@ -154,7 +154,7 @@ class MixedReleasesScenario {
     }
 
     private void accept(String path, String body, String key) {
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .ignoreExceptions()
                 .until(() -> ask("POST", 0, path, body, "Idempotency-Key", key).statusCode() == 200);
     }

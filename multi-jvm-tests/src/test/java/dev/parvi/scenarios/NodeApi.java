@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,7 +29,7 @@ record NodeApi(Supplier<String> url, Supplier<String> managementUrl) {
     }
 
     static ConditionFactory eventually() {
-        return await().atMost(Duration.ofMinutes(2))
+        return await().atMost(WAIT_MAX)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .ignoreExceptionsInstanceOf(IOException.class);

@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,7 +58,7 @@ class OneClusterScenario {
         assertThat(answersAfterReplacement("")).isEmpty();
 
         var replaced = nodes.get(0);
-        await().atMost(TestNode.START_MAX).until(() -> !replaced.isAlive());
+        await().atMost(WAIT_MAX).until(() -> !replaced.isAlive());
         assertThat(replaced.exitCode()).as(replaced.logged()).isEqualTo(REMOVED);
         assertThat(new Bank(nodes.get(1)).get("/account/b/events").body()).doesNotContain("\"revision\":\"2\"");
     }

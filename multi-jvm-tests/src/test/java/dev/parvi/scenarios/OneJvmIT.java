@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,7 +37,6 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 /** Tests the cluster test kit with all nodes in this JVM. */
 @Order(3)
 final class OneJvmIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int REMOVED = 5;
     private static final int CLIENTS = 4;
     private static final int ENTITIES = 12;
@@ -103,9 +103,9 @@ final class OneJvmIT {
                 .findFirst()
                 .orElseThrow();
         try (var newcomers = new Newcomers(survivor)) {
-            await().atMost(TIMEOUT).until(() -> newcomers.answered() > 5);
+            await().atMost(WAIT_MAX).until(() -> newcomers.answered() > 5);
             cluster.apply(Fault.kill(victim));
-            await().atMost(TIMEOUT).until(() -> newcomers.answered() == Newcomers.COUNT);
+            await().atMost(WAIT_MAX).until(() -> newcomers.answered() == Newcomers.COUNT);
             System.out.printf("one JVM, kill of %s: shards were placed within %s%n", victim, newcomers.longestWait());
             assertThat(newcomers.longestWait()).isLessThan(Duration.ofSeconds(5));
         }
@@ -157,7 +157,7 @@ final class OneJvmIT {
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
         awaitMore(history);
         cluster.apply(Fault.partition("A | B C"));
-        await().atMost(TIMEOUT).until(() -> !cluster.node("A").isAlive());
+        await().atMost(WAIT_MAX).until(() -> !cluster.node("A").isAlive());
         assertThat(cluster.node("A").exitCode()).isEqualTo(REMOVED);
         awaitMore(history);
         driver.close();
@@ -183,7 +183,7 @@ final class OneJvmIT {
             assertThat(depositWithRetries(cluster, "ABC".charAt(n % 3) + "", "k" + n))
                     .isEqualTo("" + n);
         cluster.apply(Fault.cut("A", "B"));
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .until(() -> cluster.timeLine(10_000).matches("(?s).*\\n\\S+  B    WARN[^\\n]* as UNREACHABLE.*"));
         cluster.apply(Fault.heal());
         assertThat(depositWithRetries(cluster, "C", "k10")).isEqualTo("10");
@@ -262,7 +262,7 @@ final class OneJvmIT {
 
     private static void awaitMore(History history) {
         var before = history.size();
-        await().atMost(TIMEOUT).until(() -> history.size() > before + 200);
+        await().atMost(WAIT_MAX).until(() -> history.size() > before + 200);
     }
 
     private static void assertRefused(String url) {
@@ -294,7 +294,7 @@ final class OneJvmIT {
     }
 
     static String depositWithRetries(TestCluster cluster, String node, String key) {
-        return await().atMost(TIMEOUT)
+        return await().atMost(WAIT_MAX)
                 .ignoreExceptions()
                 .until(() -> deposit(cluster, node, key), revision -> !revision.isEmpty());
     }

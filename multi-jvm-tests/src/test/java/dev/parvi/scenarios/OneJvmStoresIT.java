@@ -10,6 +10,7 @@ import dev.parvi.testkit.cluster.TestStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes in this JVM with real database servers, whose drivers have their own threads. */
@@ -23,6 +24,7 @@ final class OneJvmStoresIT {
     }
 
     @Test
+    @Tag("long")
     void on_cassandra() {
         assumeTrue(TestStore.CASSANDRA.missing().isEmpty(), TestStore.CASSANDRA.missing());
         assertThat(OneJvmIT.failuresOf(OnCassandra.class)).isEmpty();

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,7 @@ class OneOutcomeScenario {
 
     @Test
     @Order(4)
+    @Tag("long")
     void a_refused_transfer_stays_refused_after_an_export_an_import_and_a_reset() throws Exception {
         refuseAndFund("restore");
         assertThat(bank.node().terminate()).isZero();

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
         store = TestStore.POSTGRES,
         needs = {Needs.CLOCK, Needs.NETWORK})
 @NullMarked
+@Tag("long")
 class PausedReceiverScenario {
     private static final int TRANSFERS = 40;
 

@@ -27,6 +27,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,16 +50,28 @@ class ReleasedDataIT {
     @ParameterizedTest
     @MethodSource("archives")
     void data_of_a_release_gives_the_same_answers(Path archive) throws Exception {
+        check(archive, storeOf(archive) == TestStore.SQLITE);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("archivesOfServers")
+    void copies_of_a_release_give_the_same_answers_on_the_other_stores(Path archive) throws Exception {
+        check(archive, true);
+    }
+
+    private void check(Path archive, boolean withCopies) throws Exception {
         unpack(archive);
         switch (storeOf(archive)) {
             case SQLITE -> {
                 open(this::requireWorking);
-                restoreCopies(archive, name -> List.of());
+                if (withCopies) restoreCopies(archive, name -> List.of());
             }
             case POSTGRES -> {
                 try (var server = restoredPostgres()) {
                     imitateOriginalServer(server);
                     open(server, this::requireWorking);
+                    if (!withCopies) return;
                     restoreCopies(
                             archive,
                             name -> List.of(
@@ -76,7 +89,7 @@ class ReleasedDataIT {
                             store + "released",
                             "--set=parvi.node.cluster=released",
                             "--auto-migrate");
-                    restoreCopies(archive, name -> List.of(store + name));
+                    if (withCopies) restoreCopies(archive, name -> List.of(store + name));
                 }
             }
         }
@@ -151,6 +164,12 @@ class ReleasedDataIT {
         try (var files = Files.walk(RELEASED)) {
             return files.filter(Files::isRegularFile).sorted().toList();
         }
+    }
+
+    static Stream<Path> archivesOfServers() throws IOException {
+        return archives().stream()
+                .filter(archive -> storeOf(archive) != TestStore.SQLITE)
+                .filter(archive -> !archive.toString().matches(".*/(bdc2bb7|ea1f349)/.*")); // These had no backups.
     }
 
     private static TestStore storeOf(Path archive) {

@@ -8,11 +8,13 @@ import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
 import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On Cassandra, the change feed repeats the last event of an entity when another process loads it. */
 @ClusterTest(nodes = 1, store = TestStore.CASSANDRA)
 @NullMarked
+@Tag("long")
 class RepeatedFeedScenario {
     private static final String CONSUMER = "auction-steps";
 

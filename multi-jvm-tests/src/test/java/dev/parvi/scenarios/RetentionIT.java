@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,6 +42,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -50,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class RetentionIT {
     private static final String MARKER = "Elm-Street-13";
 
@@ -336,7 +339,7 @@ class RetentionIT {
 
     private void awaitText(String path, String text) {
         Bank.eventually()
-                .atMost(Duration.ofMinutes(1))
+                .atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(get(path)).contains(text));
     }
 

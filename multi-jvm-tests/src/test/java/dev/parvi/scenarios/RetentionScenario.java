@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that commands and their processes take effect once while events are removed within seconds and the node that removes them fails. */
 @NullMarked
+@Tag("long")
 class RetentionScenario {
     private static final int POCKETS = 4;
 
@@ -42,13 +43,11 @@ class RetentionScenario {
     }
 
     @Test
-    @Tag("long")
     void on_postgres() throws Exception {
         run(TestStore.POSTGRES);
     }
 
     @Test
-    @Tag("long")
     void on_cassandra() throws Exception {
         run(TestStore.CASSANDRA);
     }

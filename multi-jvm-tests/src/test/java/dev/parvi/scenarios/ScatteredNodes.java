@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -72,7 +73,7 @@ final class ScatteredNodes implements AutoCloseable {
     /** Waits until all nodes are ready and each reports all of them as members. */
     void awaitOneCluster() {
         nodes.forEach(TestNode::awaitReady);
-        await().atMost(TestNode.START_MAX).untilAsserted(() -> {
+        await().atMost(WAIT_MAX).untilAsserted(() -> {
             var seen = nodes.stream().map(ScatteredNodes::members).collect(Collectors.toSet());
             assertThat(seen).hasSize(1);
             assertThat(seen.iterator().next()).hasSameSizeAs(nodes);
@@ -82,7 +83,7 @@ final class ScatteredNodes implements AutoCloseable {
     /** Waits until the first node exits because it found no other node. */
     void awaitExitWithoutPeers() {
         var isolated = nodes.get(0);
-        await().atMost(TestNode.START_MAX).until(() -> !isolated.isAlive());
+        await().atMost(WAIT_MAX).until(() -> !isolated.isAlive());
         assertThat(isolated.exitCode()).as(isolated.logged()).isEqualTo(4);
         assertThat(isolated.logged()).contains("not yet a member of the cluster");
     }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** One of three nodes is slow or paused. The accounts are new, so their shards must be allocated while it is. */
 @NullMarked
+@Tag("long")
 class SlowNodeScenario {
     private static final String QUIET = "parvi.node.consumers=off";
     private static final String PAUSE = "parvi.node.failure.acceptable-pause=5s";
@@ -45,7 +46,6 @@ class SlowNodeScenario {
                 .anyMatch(node -> node.logged().contains("it answers later than"));
     }
 
-    @Tag("long")
     @Test
     @ClusterTest(
             needs = Needs.NETWORK,
@@ -59,7 +59,6 @@ class SlowNodeScenario {
         assertThat(cluster.nodes()).allMatch(TestNode::isAlive);
     }
 
-    @Tag("long")
     @Test
     @ClusterTest(
             needs = Needs.NETWORK,
@@ -76,7 +75,6 @@ class SlowNodeScenario {
     }
 
     /** The control: with a limit that the slow node always misses, the coordinator is blocked. */
-    @Tag("long")
     @Test
     @ClusterTest(
             needs = Needs.NETWORK,
@@ -103,7 +101,6 @@ class SlowNodeScenario {
     }
 
     /** At five connections a second, the accept queue of the paused node would be full after 20 seconds. */
-    @Tag("long")
     @Test
     @ClusterTest(settings = {QUIET, "parvi.node.failure.stable-after=90s"})
     void a_paused_node_gets_all_of_its_time(TestCluster cluster) throws IOException {

@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import dev.parvi.testkit.cluster.ClusterTest;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code {A, B, C}} under load: a subscriber receives each event of its entity once and in order, whichever node fails. */
+@Tag("long")
 class StreamScenario {
     private static final int KILLS = Integer.getInteger("parvi.scenario.kills", 1);
     private static final int ENTITIES = 20;
     private static final int ENOUGH = 100;
-    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final int CLIENTS = 4;
     /** Subscribers that join after each kill, when the entity's owner may be down, and begin with a snapshot. */
     private static final int LATE = 10;
@@ -33,7 +33,6 @@ class StreamScenario {
         watchAndKill(cluster);
     }
 
-    @Tag("long")
     @Test
     @ClusterTest
     void owners_are_killed_and_every_stream_shows_every_event_once(TestCluster cluster) throws IOException {
@@ -62,7 +61,7 @@ class StreamScenario {
         for (var n = 0; n < ENTITIES; n++) {
             var head = heads.getOrDefault("e" + n, 0L);
             var watcher = watchers.get(n);
-            await().atMost(TIMEOUT)
+            await().atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(watcher.seen())
                             .as(watcher.toString())
                             .hasSizeGreaterThanOrEqualTo(head.intValue()));
@@ -96,12 +95,12 @@ class StreamScenario {
 
     private void awaitMore() {
         var before = history.size();
-        await().atMost(TIMEOUT).until(() -> history.size() > before + ENOUGH);
+        await().atMost(WAIT_MAX).until(() -> history.size() > before + ENOUGH);
     }
 
     /** Requires one snapshot and every later event. Each event deposits one, so the balance shows that the snapshot is complete. */
     private static void requireWhole(Watcher watcher, long head) {
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(watcher.seen())
                         .as(watcher.toString())
                         .isNotEmpty()

@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a switchover between two stores of one kind, whose cursors look alike although their events have another order. */
 @NullMarked
+@Tag("long")
 class SwitchedCursorsIT {
     private static final String FEED = "/account/events?limit=1";
     private static final List<String> PAGED = List.of(FEED, "/account?limit=1");

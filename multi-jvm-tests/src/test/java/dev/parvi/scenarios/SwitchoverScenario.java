@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a move to another kind of store under load loses nothing and repeats nothing, although an old node is frozen across it. */
 @NullMarked
+@Tag("long")
 class SwitchoverScenario {
     private static final int UNANSWERED = 0;
 
@@ -42,13 +43,11 @@ class SwitchoverScenario {
     }
 
     @Test
-    @Tag("long")
     void from_postgres_to_cassandra() throws Exception {
         switchOver(TestStore.POSTGRES, TestStore.CASSANDRA);
     }
 
     @Test
-    @Tag("long")
     void from_cassandra_to_sqlite() throws Exception {
         switchOver(TestStore.CASSANDRA, TestStore.SQLITE);
     }

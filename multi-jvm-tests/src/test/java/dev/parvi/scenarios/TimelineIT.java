@@ -1,5 +1,6 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,7 +13,6 @@ import dev.parvi.testkit.cluster.TestStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,7 +24,6 @@ import picocli.CommandLine;
 /** Follows the processes of the samples through the management port and the command, on each store. */
 @Order(4)
 final class TimelineIT {
-    private static final Duration SOON = Duration.ofMinutes(2);
 
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true)
@@ -67,7 +66,7 @@ final class TimelineIT {
                 "transfer/t1 #2|Report|transfer/t1 #1, by transfer-steps",
                 "account/bob #1|Deposit|transfer/t1 #2, by transfer-steps",
                 "transfer/t1 #3|Report|transfer/t1 #2, by transfer-steps");
-        await().atMost(SOON)
+        await().atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(timeline(node, "transfer/t1")).isEqualTo(whole));
         assertThat(timeline(node, "account/bob")).isEqualTo(whole);
         assertThat(timeline(node, "transfer/t1", "--revision=1")).isEqualTo(whole);
@@ -78,7 +77,7 @@ final class TimelineIT {
         post(node, "/transfer/t2/start", "{\"from\": \"poor\", \"to\": \"bob\", \"amount\": 5}");
         post(node, "/account/full/deposit", "{\"amount\": \"" + Long.MAX_VALUE + "\"}");
         post(node, "/transfer/t3/start", "{\"from\": \"ann\", \"to\": \"full\", \"amount\": 1}");
-        await().atMost(SOON).untilAsserted(() -> {
+        await().atMost(WAIT_MAX).untilAsserted(() -> {
             assertThat(timeline(node, "transfer/t2"))
                     .contains(
                             "account/poor|Withdraw: rejected with FAILED_PRECONDITION|transfer/t2 #1, by transfer-steps");
@@ -90,7 +89,7 @@ final class TimelineIT {
         for (var hours : List.of(3, 1, 5, 2, 4)) remind(node, "r" + hours, hours * 3_600);
         remind(node, "soon", 1);
         remind(node, "r5", 6 * 3_600);
-        await().atMost(SOON).untilAsserted(() -> {
+        await().atMost(WAIT_MAX).untilAsserted(() -> {
             assertThat(timeline(node, "reminder/soon"))
                     .last()
                     .asString()
@@ -114,9 +113,9 @@ final class TimelineIT {
                 node,
                 "/ride/r1/request",
                 "{\"rider\": \"eve\", \"pickup\": {\"latitude\": 48.14, \"longitude\": 11.57}, \"fareCents\": 9}");
-        await().atMost(SOON).untilAsserted(() -> post(node, "/driver/d1/accept", "{\"rideId\": \"r1\"}"));
+        await().atMost(WAIT_MAX).untilAsserted(() -> post(node, "/driver/d1/accept", "{\"rideId\": \"r1\"}"));
         post(node, "/driver/d1/finish", "{\"rideId\": \"r1\"}");
-        await().atMost(SOON)
+        await().atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(timeline(node, "ride/r1"))
                         .anyMatch(line -> line.startsWith("step charge: done|ride/r1")));
     }

@@ -1,5 +1,7 @@
 package dev.parvi.scenarios;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,7 +21,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -31,12 +32,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the traces and metrics that two nodes export to a collector. */
-@Timeout(900)
+@Timeout(TEST_SECONDS_MAX)
+@Tag("long")
 final class TracesIT {
     private static final String SPAN = "00f067aa0ba902b7";
     private static final int ENTITIES = 60;
@@ -134,7 +137,7 @@ final class TracesIT {
         post("/account/full/deposit", "{\"amount\": \"" + Long.MAX_VALUE + "\"}", 2_004);
         post("/transfer/t2/start", "{\"from\": \"giver\", \"to\": \"full\", \"amount\": 1}", 2_005);
 
-        await().atMost(Duration.ofSeconds(180))
+        await().atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(ofTrace(trace(2_005)))
                         .filteredOn(found -> found.span().getStatus().getCode() == Status.StatusCode.STATUS_CODE_ERROR)
                         .map(found -> found.name() + " " + found.attribute("parvi.entity"))
@@ -147,8 +150,7 @@ final class TracesIT {
 
     /** Returns the names of the spans from the request to the last command of this entity. */
     private static List<String> awaitChain(int number, String entity) {
-        return await().atMost(Duration.ofSeconds(180))
-                .until(() -> chain(ofTrace(trace(number)), entity), names -> names.size() > 2);
+        return await().atMost(WAIT_MAX).until(() -> chain(ofTrace(trace(number)), entity), names -> names.size() > 2);
     }
 
     private static List<String> chain(List<ExportedSpan> spans, String entity) {
@@ -188,7 +190,7 @@ final class TracesIT {
     void each_node_exports_its_metrics_too() throws IOException {
         deposit("measured", parent(1_002, "00"));
 
-        await().atMost(Duration.ofSeconds(180))
+        await().atMost(WAIT_MAX)
                 .until(() -> measured.stream()
                                 .anyMatch(
                                         of -> node(of.getResource()).equals("asked") && hasMetric(of, "parvi.requests"))
@@ -213,7 +215,7 @@ final class TracesIT {
 
     /** Each node exports its spans in batches, so the parts of a trace arrive at different times. */
     private static void awaitWhole(String trace) {
-        await().atMost(Duration.ofSeconds(180))
+        await().atMost(WAIT_MAX)
                 .until(() -> ofTrace(trace).stream()
                         .map(ExportedSpan::name)
                         .collect(Collectors.toSet())

@@ -1,5 +1,7 @@
 package dev.parvi.samples;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,7 +15,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the output of {@code parvi explain} and {@code parvi top} with a running node. */
-@Timeout(600)
+@Timeout(TEST_SECONDS_MAX)
 @Isolated // It captures the standard output of the JVM.
 final class AskIT {
     private static final int OK = 0;
@@ -91,15 +92,13 @@ final class AskIT {
     @Test
     void internal_entities_are_not_among_the_busiest() {
         // The data can be up to one second old, and old requests are soon forgotten.
-        await().atMost(Duration.ofSeconds(120))
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .untilAsserted(() -> {
-                    TestNode.send("GET", node.url() + "/account/busy", "");
-                    TestNode.send("GET", node.url() + "/account/busy", "");
-                    assertThat(run(OK, new TopCommand(), "--node", node.managementUrl()))
-                            .containsPattern("(?m)^account/busy +" + node.managementUrl() + " +\\d+\\.\\d")
-                            .doesNotContain("probe");
-                });
+        await().atMost(WAIT_MAX).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+            TestNode.send("GET", node.url() + "/account/busy", "");
+            TestNode.send("GET", node.url() + "/account/busy", "");
+            assertThat(run(OK, new TopCommand(), "--node", node.managementUrl()))
+                    .containsPattern("(?m)^account/busy +" + node.managementUrl() + " +\\d+\\.\\d")
+                    .doesNotContain("probe");
+        });
     }
 
     @Test

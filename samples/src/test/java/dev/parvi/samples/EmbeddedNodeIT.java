@@ -1,5 +1,6 @@
 package dev.parvi.samples;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -48,7 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes inside an application. */
 final class EmbeddedNodeIT {
-    private static final Duration WAIT_MAX = Duration.ofSeconds(60);
     private static final DepositRequest ONE =
             DepositRequest.newBuilder().setAmount(1).build();
 

@@ -1,5 +1,6 @@
 package dev.parvi.samples;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the metrics of a node after known requests. */
-@Timeout(900)
+@Timeout(TEST_SECONDS_MAX)
 final class MetricsIT {
     private static final Duration SHOWN = Duration.ofSeconds(120);
 

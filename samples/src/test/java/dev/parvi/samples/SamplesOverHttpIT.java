@@ -1,5 +1,7 @@
 package dev.parvi.samples;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,7 +41,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,12 +52,14 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the samples on a real node with the generated HTTP clients. */
-@Timeout(600)
+@Timeout(TEST_SECONDS_MAX)
+@Tag("quick")
 final class SamplesOverHttpIT {
     private static final String CALLER = "X-Auth-User";
 
@@ -191,7 +194,7 @@ final class SamplesOverHttpIT {
             TransferHttpClient.of(dora, "t1").start(start).send();
             var account = AccountHttpClient.of(emil, "emil");
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(120))
+                    .atMost(WAIT_MAX)
                     .until(() -> account.get(dev.parvi.samples.bank.GetRequest.getDefaultInstance())
                                     .send()
                                     .value()

@@ -1,5 +1,7 @@
 package dev.parvi.samples;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,14 +9,13 @@ import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the log message for a slow command. The node gets only one command, because the number of messages is limited. */
-@Timeout(600)
+@Timeout(TEST_SECONDS_MAX)
 final class SlowCommandIT {
     @TempDir
     Path data;
@@ -26,7 +27,7 @@ final class SlowCommandIT {
 
             TestNode.send("POST", node.url() + "/account/slow/deposit", "{\"amount\": 1}");
 
-            await().atMost(Duration.ofSeconds(120))
+            await().atMost(WAIT_MAX)
                     .untilAsserted(
                             () -> assertThat(node.logged())
                                     .containsPattern(

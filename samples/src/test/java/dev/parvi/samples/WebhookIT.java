@@ -1,5 +1,6 @@
 package dev.parvi.samples;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -22,7 +23,6 @@ import java.net.InetSocketAddress;
 import java.net.http.HttpHeaders;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,7 +114,7 @@ final class WebhookIT {
         for (var n = 0; n < 3; n++)
             for (var id : List.of("stuck", "%C3%A4.%22b"))
                 post(cluster, "/account/" + id + "/deposit", "{\"amount\":5}");
-        await().atMost(Duration.ofSeconds(30))
+        await().atMost(WAIT_MAX)
                 .until(() -> ids("ä.\"b").size() == 3 && of("stuck").count() > 1);
 
         var first = of("ä.\"b").findFirst().orElseThrow();
@@ -131,7 +132,7 @@ final class WebhookIT {
         Files.writeString(secrets, OLD_SECRET + "\n" + NEW_SECRET);
         cluster.apply(Fault.restart("A"));
         status = request -> 200;
-        await().atMost(Duration.ofSeconds(90)).until(() -> ids("stuck").size() == 3);
+        await().atMost(WAIT_MAX).until(() -> ids("stuck").size() == 3);
 
         assertThat(ids("stuck")).containsExactly("account/stuck/1", "account/stuck/2", "account/stuck/3");
         assertThat(of("stuck").map(Received::key).distinct()).hasSize(3);
@@ -142,17 +143,18 @@ final class WebhookIT {
 
     @Test
     @ClusterTest(nodes = 1)
+    @Tag("long")
     void the_commands_of_a_receiver_keep_their_outcomes_after_a_kill(TestCluster cluster) throws IOException {
         status = request -> 500;
         post(cluster, "/account/payer/deposit", "{\"amount\":5}");
-        await().atMost(Duration.ofSeconds(30)).until(() -> !received.isEmpty());
+        await().atMost(WAIT_MAX).until(() -> !received.isEmpty());
         assertThat(chargeOrFine(cluster, received.get(0).key())).isEqualTo("fined");
 
         post(cluster, "/account/payer/deposit", "{\"amount\":100}");
         cluster.apply(Fault.kill("A"));
         received.clear();
         cluster.apply(Fault.restart("A"));
-        await().atMost(Duration.ofSeconds(90)).until(() -> !received.isEmpty());
+        await().atMost(WAIT_MAX).until(() -> !received.isEmpty());
         var key = received.get(0).key();
 
         assertThat(chargeOrFine(cluster, key)).isEqualTo("fined");
@@ -178,7 +180,7 @@ final class WebhookIT {
         post(cluster, "/playback/film/watch", WATCH);
         assertThat(TestNode.send("DELETE", cluster.url() + "/playback/film", "").statusCode())
                 .isLessThan(300);
-        await().atMost(Duration.ofSeconds(30)).until(() -> ids("film").contains("playback/film/2"));
+        await().atMost(WAIT_MAX).until(() -> ids("film").contains("playback/film/2"));
 
         var deletion = received.get(received.size() - 1).event();
         assertThat(deletion.getType()).isEqualTo("parvi.v1.Tombstone");
@@ -187,16 +189,17 @@ final class WebhookIT {
 
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true)
+    @Tag("long")
     void after_a_purge_a_receiver_learns_which_of_its_commands_were_executed(TestCluster cluster) throws IOException {
         post(cluster, "/account/viewer/deposit", "{\"amount\":5}");
-        await().atMost(Duration.ofSeconds(30)).until(() -> !received.isEmpty());
+        await().atMost(WAIT_MAX).until(() -> !received.isEmpty());
         var key = received.get(0).key();
         var url = cluster.url() + "/playback/viewer";
         assertThat(TestNode.send("POST", url + "/watch", WATCH, "Idempotency-Key", key)
                         .statusCode())
                 .isEqualTo(200);
         assertThat(TestNode.send("DELETE", url, "").statusCode()).isEqualTo(204);
-        await().atMost(Duration.ofMinutes(2))
+        await().atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(TestNode.send("GET", cluster.url() + "/playback/events", "")
                                 .body())
                         .contains(".Delete")

@@ -20,17 +20,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs entities that remove their events within seconds, and shows that the simulation finds a removal that is too early. */
-final class RetentionSimulationTest {
-    private static final int SEEDS = 600;
+class RetentionSimulationTest {
+    /** Enough to find each of the broken removals below. */
+    static final int SEEDS = 100;
+
+    /** The number of seeds for which the guarantees are checked. {@link LongRetentionSimulationTest} checks more. */
+    int seeds() {
+        return SEEDS;
+    }
 
     @Test
     void the_guarantees_hold_while_events_and_outcomes_are_removed() {
-        Purses.simulation().run(SEEDS);
+        Purses.simulation().run(seeds());
     }
 
     @Test
     void the_guarantees_hold_without_a_roster() {
-        Purses.simulation().withoutRoster().run(SEEDS / 2);
+        Purses.simulation().withoutRoster().run(seeds() / 2);
     }
 
     @Test
@@ -60,7 +66,7 @@ final class RetentionSimulationTest {
 
     @Test
     void keys_without_a_time_take_effect_once() {
-        Purses.withUntimedKeys().run(SEEDS / 4);
+        Purses.withUntimedKeys().run(seeds() / 4);
     }
 
     @ParameterizedTest

@@ -13,8 +13,14 @@ import dev.parvi.testkit.shop.Shop;
 import dev.parvi.testkit.shop.WalletEntity;
 import org.junit.jupiter.api.Test;
 
-final class SimulationTest {
-    static final int SEEDS = 1_500;
+class SimulationTest {
+    /** Enough to find each of the {@link BrokenVariantsTest broken variants}. */
+    static final int SEEDS = 150;
+
+    /** The number of seeds for which the guarantees are checked. {@link LongSimulationTest} checks more. */
+    int seeds() {
+        return SEEDS;
+    }
 
     static Simulation shop() {
         return Shop.simulation().with(new OrderSteps()).nextRelease(new OrderSteps.Changed());
@@ -22,37 +28,37 @@ final class SimulationTest {
 
     @Test
     void the_guarantees_hold() {
-        shop().run(SEEDS);
+        shop().run(seeds());
     }
 
     @Test
     void the_guarantees_of_timers_hold() {
-        shop().clients(Shop::promise).run(SEEDS);
+        shop().clients(Shop::promise).run(seeds());
     }
 
     @Test
     void the_guarantees_hold_for_commands_that_compete() {
-        shop().clients(Shop::compete).run(SEEDS / 5);
+        shop().clients(Shop::compete).run(seeds() / 5);
     }
 
     @Test
     void answers_reflect_every_acknowledged_command() {
-        shop().clients(Shop::query).run(SEEDS);
-        shop().clients(Shop::overdraw).run(SEEDS);
+        shop().clients(Shop::query).run(seeds());
+        shop().clients(Shop::overdraw).run(seeds());
     }
 
     /** Steps block, so these seeds are slower. */
     @Test
     void the_guarantees_hold_for_steps_queries_lists_and_recurring_commands() {
-        ChanceSteps.simulation().run(SEEDS / 25);
+        ChanceSteps.simulation().run(seeds() / 25);
     }
 
     /** Such nodes run during an upgrade from an earlier release. */
     @Test
     void the_other_guarantees_hold_without_a_roster() {
-        shop().withoutRoster().run(SEEDS);
-        shop().withoutRoster().clients(Shop::promise).run(SEEDS);
-        shop().withoutRoster().clients(Shop::compete).run(SEEDS / 5);
+        shop().withoutRoster().run(seeds());
+        shop().withoutRoster().clients(Shop::promise).run(seeds());
+        shop().withoutRoster().clients(Shop::compete).run(seeds() / 5);
     }
 
     @Test

@@ -340,6 +340,7 @@ final class BackupUpkeepTest {
     }
 
     @Test
+    @Tag("ci")
     void a_writer_frees_a_full_disk() throws Exception {
         mount();
         try (var backup = backup(keeping(Duration.ofDays(10)))) {
@@ -359,6 +360,7 @@ final class BackupUpkeepTest {
     }
 
     @Test
+    @Tag("ci")
     void pruning_frees_a_full_disk_beside_a_running_writer() throws Exception {
         mount();
         try (var backup = backup(keeping(Duration.ofDays(10)))) {
@@ -386,6 +388,7 @@ final class BackupUpkeepTest {
     }
 
     @Test
+    @Tag("ci")
     void no_new_backup_begins_in_a_folder_whose_volume_is_gone() throws Exception {
         mount();
         try (var backup = backup(DEFAULTS)) {

@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,7 +10,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +39,7 @@ class DevKafkaCommandIT {
         var killed = start();
         var other = broker(killed);
         killed.destroyForcibly();
-        await().atMost(Duration.ofMinutes(1)).until(() -> !other.isAlive());
+        await().atMost(WAIT_MAX).until(() -> !other.isAlive());
     }
 
     private Process start() throws IOException {

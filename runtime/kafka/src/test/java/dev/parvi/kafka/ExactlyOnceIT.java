@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,7 +10,6 @@ import dev.parvi.servers.postgres.PostgresServer;
 import dev.parvi.testkit.cluster.Fault;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a node that writes the same events to two topics, one of them without {@code exactly-once}, until that one has repeated events. */
 class ExactlyOnceIT {
-    private static final Duration SOON = Duration.ofMinutes(2);
     private static final int DRIVERS = 1_000;
     private static final int KILLS_MAX = 10;
 
@@ -67,12 +66,12 @@ class ExactlyOnceIT {
                     kills++;
                     write(topics, kills);
                     var before = (kills - 1) * DRIVERS;
-                    await().atMost(SOON).until(() -> topics.read("once").size() > before);
+                    await().atMost(WAIT_MAX).until(() -> topics.read("once").size() > before);
                     cluster.apply(Fault.kill("A"));
                     cluster.apply(Fault.restart("A"));
                     var all = kills * DRIVERS;
                     for (var topic : List.of("once", "control"))
-                        await().atMost(SOON).until(() -> topics.read(topic).size() >= all);
+                        await().atMost(WAIT_MAX).until(() -> topics.read(topic).size() >= all);
                 }
                 var revisions = new TreeMap<String, List<Integer>>();
                 for (var record : topics.read("once"))

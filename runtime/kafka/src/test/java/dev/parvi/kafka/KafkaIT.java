@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -108,7 +109,7 @@ class KafkaIT {
     @Test
     void records_become_commands_and_their_events_become_records_in_order() throws IOException {
         for (var n = 1; n <= 20; n++) move("d7", n);
-        await().atMost(SOON).until(() -> rides("d7").size() >= 20);
+        await().atMost(WAIT_MAX).until(() -> rides("d7").size() >= 20);
         assertThat(rides("d7")).map(ConsumerRecord::value).containsExactlyElementsOf(moved(20));
         assertThat(rides("d7").get(2).headers())
                 .map(header -> header.key() + "=" + new String(header.value(), UTF_8))
@@ -133,8 +134,9 @@ class KafkaIT {
         topics.send("positions", "a/b", "{}");
         topics.send("positions", "long", "x".repeat(1_048_450));
         move("d8", 1);
-        await().atMost(SOON).until(() -> rides("d8").size() == 1);
-        await().atMost(SOON).until(() -> topics.read("positions.dead-letters").size() >= 5);
+        await().atMost(WAIT_MAX).until(() -> rides("d8").size() == 1);
+        await().atMost(WAIT_MAX)
+                .until(() -> topics.read("positions.dead-letters").size() >= 5);
         var letters = topics.read("positions.dead-letters");
         assertThat(letters)
                 .hasSize(5)
@@ -149,7 +151,7 @@ class KafkaIT {
                 .anyMatch(letter ->
                         letter.startsWith("null ") && letter.endsWith("(the value is too long for this topic)"));
         var management = cluster.node("A").managementUrl();
-        await().atMost(SOON).untilAsserted(() -> {
+        await().atMost(WAIT_MAX).untilAsserted(() -> {
             assertThat(TestNode.send("GET", management + "/metrics", "").body().lines())
                     .anyMatch(line ->
                             line.matches("parvi_kafka_records_total(?=.*dead-letter)(?=.*\"positions\").* 5(\\.0)?"));
@@ -165,7 +167,7 @@ class KafkaIT {
         var trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
         topics.sendTraced("positions", "traced", "{\"position\": {\"sequence\": 1}}", trace);
         topics.sendTraced("positions", "traced", "{\"position\": {\"sequence\": 2}}", "<nonsense>");
-        await().atMost(SOON).until(() -> rides("traced").size() == 2);
+        await().atMost(WAIT_MAX).until(() -> rides("traced").size() == 2);
         assertThat(Topics.header(rides("traced").get(0), "traceparent")).isEqualTo(trace);
         assertThat(rides("traced").get(1).headers().lastHeader("traceparent")).isNull();
     }
@@ -173,11 +175,11 @@ class KafkaIT {
     @Test
     void a_node_continues_after_a_restart() {
         for (var n = 1; n <= 10; n++) move("d9", n);
-        await().atMost(SOON).until(() -> rides("d9").size() >= 5);
+        await().atMost(WAIT_MAX).until(() -> rides("d9").size() >= 5);
         cluster.apply(Fault.terminate("A"));
         for (var n = 11; n <= 20; n++) move("d9", n);
         cluster.apply(Fault.restart("A"));
-        await().atMost(SOON)
+        await().atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(
                                 rides("d9").stream().map(ConsumerRecord::value).distinct())
                         .containsExactlyElementsOf(moved(20)));
@@ -193,20 +195,20 @@ class KafkaIT {
         topics.send("withdrawals", "alice", "{\"amount\": 70}");
         try (var bank = TestCluster.startInOneJvm(folder.resolve("bank"), 1, List.of("--config", settings.toString()));
                 var admin = Admin.create(Map.of("bootstrap.servers", broker.address()))) {
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(() -> topics.read("withdrawals.dead-letters").size() == 1);
             assertThat(TestNode.send("POST", bank.url() + "/account/alice/deposit", "{\"amount\": 100}")
                             .statusCode())
                     .isEqualTo(200);
             bank.apply(Fault.terminate("A"));
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .ignoreExceptions()
                     .untilAsserted(() ->
                             admin.deleteConsumerGroups(List.of("again")).all().get());
             topics.send("withdrawals", "alice", "{\"amount\": 1}");
             bank.apply(Fault.restart("A"));
 
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .ignoreExceptions()
                     .until(
                             () -> TestNode.send("GET", bank.url() + "/account/alice", "")
@@ -230,7 +232,7 @@ class KafkaIT {
                 .setting("parvi.kafka.in", List.of(Map.of("topic", "gifts", "handler", "gifts")))
                 .start()) {
             var accounts = AccountClient.of(node.client());
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(() -> accounts.get("alice", GetRequest.getDefaultInstance())
                                     .join()
                                     .getBalance()
@@ -259,19 +261,19 @@ class KafkaIT {
         try {
             connection.start(entities, "letters", StoreRole.getDefaultInstance());
             var status = cluster.node("A").managementUrl() + "/status";
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(
                                     TestNode.send("GET", status, "").body())
                             .contains("the topic bad.dead-letters (parvi.kafka.in[0].dead-letters) does not exist"));
             assertThat(TestNode.send("GET", status.replace("/status", "/top"), "")
                             .body())
                     .contains("bad.dead-letters");
-            await().atMost(SOON).until(() -> balance(entities, "ida") == 1);
+            await().atMost(WAIT_MAX).until(() -> balance(entities, "ida") == 1);
             topics.send("good", "ida", "{\"amount\": 1}");
             await().atMost(Duration.ofSeconds(8)).until(() -> balance(entities, "ida") == 2);
 
             topics.create("bad.dead-letters");
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .untilAsserted(
                             () -> assertThat(topics.read("bad.dead-letters")).hasSize(12));
         } finally {
@@ -332,13 +334,13 @@ class KafkaIT {
                 TransactionalConsumer.begin(connection.consumers().get(0), "1").close();
         try {
             topics.setTransactionVersion(1);
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThatThrownBy(begin::run)
                             .hasMessageContaining("transaction.version=2, but the brokers have 1"));
         } finally {
             topics.setTransactionVersion(2);
         }
-        await().atMost(SOON).ignoreExceptions().untilAsserted(begin);
+        await().atMost(WAIT_MAX).ignoreExceptions().untilAsserted(begin);
         close(connection);
     }
 
@@ -362,7 +364,7 @@ class KafkaIT {
                 }
             }
             assertThat(failures).isEmpty();
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(
                             () -> IntStream.range(0, 16)
                                     .mapToLong(n -> balance(entities, "b" + n))

@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -60,7 +61,7 @@ class OpenTransactionsIT {
                 session.resume(TopicMark.getDefaultInstance());
             }
 
-            await().atMost(Duration.ofMinutes(1))
+            await().atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(topics.read(TOPIC))
                             .extracting(record -> record.value())
                             .containsExactly("behind its own"));

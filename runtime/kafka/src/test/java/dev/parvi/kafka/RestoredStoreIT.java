@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,16 +19,16 @@ import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies an older SQLite file back while the topics and the consumer group stay as they are. */
+@Tag("long")
 class RestoredStoreIT {
-    private static final Duration SOON = Duration.ofSeconds(90);
     private static final long GENERATION = 500_000;
     private static final long SECOND = Generations.shown(2, GENERATION);
 
@@ -77,7 +78,7 @@ class RestoredStoreIT {
                     .map(id -> Long.parseLong(id.substring("account/alice/".length())))
                     .containsExactly(1L, 2L, 3L, SECOND, SECOND + 1);
             try (var store = open(data)) {
-                await().atMost(SOON)
+                await().atMost(WAIT_MAX)
                         .untilAsserted(() -> assertThat(marked(store)).noneMatch(entity -> entity.contains("lost")));
             }
         }
@@ -107,7 +108,7 @@ class RestoredStoreIT {
             copy(backup, data);
             cluster.apply(Fault.restart("A"));
             for (var n = 0; n < 20; n++) deposit(cluster, "a" + n, 1);
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(() -> headers(topics, "ce_id").stream().distinct().count() == 60);
 
             assertThat(headers(topics, "ce_id")).doesNotHaveDuplicates();
@@ -141,7 +142,7 @@ class RestoredStoreIT {
     }
 
     private static void awaitEvents(Topics topics, int count) {
-        await().atMost(SOON).until(() -> topics.read("events").size(), size -> size >= count);
+        await().atMost(WAIT_MAX).until(() -> topics.read("events").size(), size -> size >= count);
     }
 
     /** Returns the entities in the marks of the publisher. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +15,7 @@ class BuildTest {
     private static final String HASH = "0123456789abcdef0123456789abcdef01234567";
 
     @Test
+    @Tag("ci")
     void the_build_names_the_commit_of_its_sources() throws IOException {
         var expected = Files.exists(Path.of("..", ".git"))
                 ? head()

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("quick")
 class ConfigurationDocTest {
     private static final Pattern KEY = Pattern.compile(
             "(?<![\\w.])parvi\\.(node|http|security|metrics|persistence|backup|sharding|kafka|pekko-journal)(\\.[a-z0-9-]*[a-z0-9])+");
@@ -24,7 +26,7 @@ class ConfigurationDocTest {
 
     ConfigurationDocTest() throws IOException {}
 
-    /** {@code ./mvnw -pl runtime test -Dtest=ConfigurationDocTest -Dparvi.update-docs=true} writes the pages. */
+    /** {@code ./mvnw verify -am -pl runtime -Dit.test=ConfigurationDocTest -Dparvi.update-docs=true} writes the pages. */
     @Test
     void the_tables_are_generated_from_the_comments_of_the_settings() throws IOException {
         var settings = SettingsReference.of(Path.of(".."));

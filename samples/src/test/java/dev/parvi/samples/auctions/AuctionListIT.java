@@ -1,5 +1,6 @@
 package dev.parvi.samples.auctions;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Lists auctions of a real node with the generated HTTP client. */
-@Timeout(600)
+@Timeout(TEST_SECONDS_MAX)
 class AuctionListIT {
     @Test
     @ClusterTest(nodes = 1, inOneJvm = true)

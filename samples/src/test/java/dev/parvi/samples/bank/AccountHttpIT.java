@@ -1,5 +1,7 @@
 package dev.parvi.samples.bank;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,14 +20,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an account on a real node with the generated HTTP client. */
-@Timeout(600)
+@Timeout(TEST_SECONDS_MAX)
+@Tag("quick")
 final class AccountHttpIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     @TempDir
     static Path data;
@@ -129,9 +132,9 @@ final class AccountHttpIT {
         var seen = new CopyOnWriteArrayList<Event<AccountEvent>>();
 
         account.eventsAfter(1).subscribe(collectingInto(seen));
-        await().atMost(TIMEOUT).until(() -> seen.size() == 2);
+        await().atMost(WAIT_MAX).until(() -> seen.size() == 2);
         account.withdraw(withdraw(5)).send();
-        await().atMost(TIMEOUT).until(() -> seen.size() == 3);
+        await().atMost(WAIT_MAX).until(() -> seen.size() == 3);
 
         assertThat(seen.stream().map(Event::revision)).containsExactly(2L, 3L, 4L);
         assertThat(seen.get(2).value().getWithdrawn().getAmount()).isEqualTo(5);
@@ -148,7 +151,7 @@ final class AccountHttpIT {
         account.withdraw(withdraw(5)).send();
         account.eventsAfter(now.revision()).subscribe(collectingInto(seen));
 
-        await().atMost(TIMEOUT).until(() -> !seen.isEmpty());
+        await().atMost(WAIT_MAX).until(() -> !seen.isEmpty());
         assertThat(now.value().getBalance()).isEqualTo(6);
         assertThat(seen.get(0).revision()).isEqualTo(4);
         assertThat(seen.get(0).value().getWithdrawn().getAmount()).isEqualTo(5);
@@ -162,7 +165,7 @@ final class AccountHttpIT {
 
         AccountHttpClient.changes(parvi, cursor).subscribe(collectingInto(seen));
 
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .until(() -> seen.stream().anyMatch(event -> event.id().equals("new")));
         assertThat(seen).anyMatch(event -> !event.cursor().isEmpty());
     }

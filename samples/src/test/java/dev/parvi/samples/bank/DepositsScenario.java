@@ -1,5 +1,7 @@
 package dev.parvi.samples.bank;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +12,6 @@ import dev.parvi.client.Reply;
 import dev.parvi.testkit.TestNode;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills nodes with {@code kill -9} during deposits. No caller gets an error, and each deposit counts once. */
-@Timeout(900)
+@Timeout(TEST_SECONDS_MAX)
 final class DepositsScenario {
     private static final int CALLERS = 16;
 
@@ -74,7 +75,7 @@ final class DepositsScenario {
             assertThat(total.value().getBalance()).isEqualTo(replies.size());
             assertThat(total.revision()).isEqualTo(replies.size());
             assertThat(replies.stream().map(Reply::revision)).doesNotHaveDuplicates();
-            await().atMost(Duration.ofSeconds(30)).until(() -> seen.size() >= replies.size());
+            await().atMost(WAIT_MAX).until(() -> seen.size() >= replies.size());
             assertThat(seen)
                     .containsExactlyElementsOf(
                             LongStream.rangeClosed(1, replies.size()).boxed().toList());

@@ -1,5 +1,6 @@
 package dev.parvi.samples.bank;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +11,6 @@ import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestDouble;
 import dev.parvi.testkit.cluster.TestSettings;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,7 +34,7 @@ final class TestDoublesIT {
         assertThat(deposit(cluster, "alice")).isEqualTo(200);
         assertThat(deposit(cluster, "alice2")).isEqualTo(414);
 
-        await().atMost(Duration.ofSeconds(60)).until(() -> mailed.contains("alice"));
+        await().atMost(WAIT_MAX).until(() -> mailed.contains("alice"));
     }
 
     private static int deposit(TestCluster cluster, String id) throws IOException {

@@ -2,6 +2,7 @@ package dev.parvi.samples.rides;
 
 import static dev.parvi.samples.rides.RideStatus.RIDE_STATUS_PAID;
 import static dev.parvi.samples.rides.RideStatus.RIDE_STATUS_UNPAID;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -94,7 +95,9 @@ final class DispatchIT {
             assertChargedOnce(parvi, cluster, 4);
             reset(cluster, "driver-steps");
             var fares = 4 * PAYING.size() * Trips.FARE;
-            await().atMost(PATIENCE).during(Duration.ofSeconds(70)).until(() -> settled(parvi, 4) == fares);
+            await().atMost(Duration.ofMinutes(3))
+                    .during(Duration.ofSeconds(70))
+                    .until(() -> settled(parvi, 4) == fares);
         }
     }
 
@@ -177,7 +180,7 @@ final class DispatchIT {
     }
 
     private static void until(Callable<Boolean> condition) {
-        await().atMost(PATIENCE).ignoreExceptions().until(condition);
+        await().atMost(WAIT_MAX).ignoreExceptions().until(condition);
     }
 
     private static List<String> rides(int times) {

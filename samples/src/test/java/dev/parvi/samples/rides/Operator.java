@@ -1,5 +1,6 @@
 package dev.parvi.samples.rides;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -97,7 +98,7 @@ final class Operator {
     }
 
     static void until(Callable<Boolean> condition) {
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_MAX)
                 .pollInSameThread()
                 .ignoreExceptionsInstanceOf(HttpTimeoutException.class)
                 .until(condition);

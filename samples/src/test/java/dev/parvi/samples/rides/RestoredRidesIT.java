@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Records rides with a backup, kills their node, and restores random moments. Clients repeat what {@code parvi lost} lists, and the provider must
  * have charged each ride once. Nodes do not start paused, so timers and consumers race with the clients.
  */
+@Tag("long")
 final class RestoredRidesIT {
     private static final long SEED = Long.getLong("parvi.seed", 65);
     private static final String STORE = "parvi.persistence.store";
@@ -53,13 +54,11 @@ final class RestoredRidesIT {
         restore(1, 4, name -> "sqlite:" + folder.resolve(name + ".db"));
     }
 
-    @Tag("long")
     @Test
     void each_ride_is_charged_once_at_seventeen_moments_on_sqlite() throws Exception {
         restore(17, 20, name -> "sqlite:" + folder.resolve(name + ".db"));
     }
 
-    @Tag("long")
     @Test
     void each_ride_is_charged_once_at_three_moments_on_cassandra() throws Exception {
         assumeTrue(TestStore.CASSANDRA.missing().isEmpty(), TestStore.CASSANDRA.missing());

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -54,7 +55,7 @@ final class GatheredWritesIT {
             actor.tell(1, probe.getRef());
             actor.tell(EVENTS, probe.getRef());
             Thread.sleep(FROZEN.toMillis());
-            await().atMost(TIMEOUT).until(() -> store.stats().queued() == 1);
+            await().atMost(WAIT_MAX).until(() -> store.stats().queued() == 1);
         } finally {
             node.thaw();
         }

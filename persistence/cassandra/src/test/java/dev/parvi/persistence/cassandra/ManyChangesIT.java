@@ -3,6 +3,7 @@ package dev.parvi.persistence.cassandra;
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.get;
 import static dev.parvi.persistence.cassandra.IndexClient.key;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -138,7 +139,7 @@ final class ManyChangesIT {
     private void awaitNoTombstones() {
         var all = SimpleStatement.newInstance("SELECT * FROM " + keyspace + ".list_entry")
                 .setNowInSeconds(1);
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(WAIT_MAX)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreException(ReadFailureException.class)
                 .until(() -> !OneNode.execute(all).all().isEmpty());

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a cluster that freezes or dies under load: acknowledged events exist exactly once, and service resumes soon.
  */
 @Order(1) // The slowest class starts first, so that it does not run alone at the end.
+@Tag("long")
 final class OutageIT {
     private static final int WRITERS = 16;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
@@ -75,7 +76,6 @@ final class OutageIT {
         }
     }
 
-    @Tag("long")
     @Test
     void one_of_three_nodes_may_die_without_a_failed_append() throws InterruptedException {
         try (var servers = CassandraServers.start(3, folder, progress -> {})) {

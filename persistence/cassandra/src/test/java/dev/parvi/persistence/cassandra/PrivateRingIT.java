@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -46,7 +47,7 @@ final class PrivateRingIT {
         servers = CassandraServers.start(1, folder.resolve("server"), options, progress -> {});
         Files.writeString(folder.resolve("password"), "cassandra\n");
         // The first user is created some seconds after the start.
-        await().atMost(Duration.ofSeconds(180))
+        await().atMost(WAIT_MAX)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
                 .until(() -> EventStore.migrate(OneNode.config(url(), with(tls("node"), user("cassandra"))))

@@ -2,6 +2,7 @@ package dev.parvi.persistence.cassandra;
 
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.get;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,7 +41,6 @@ final class RandomFaultsIT {
     private static final int STORES = 3;
     private static final int ENTITIES = 3;
     private static final Duration LOAD = Duration.ofSeconds(10);
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** One in this number of requests fails. */
     private static final int FAILS = 40;
 
@@ -168,7 +168,7 @@ final class RandomFaultsIT {
         assertThat(history.values()).doesNotHaveDuplicates().doesNotContainAnyElementsOf(refused);
         var cursor = new String[] {""};
         delivered.clear();
-        await().atMost(TIMEOUT).untilAsserted(() -> {
+        await().atMost(WAIT_MAX).untilAsserted(() -> {
             cursor[0] = follow(witness, cursor[0]);
             assertThat(delivered).containsAllEntriesOf(acknowledged);
         });

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -90,7 +91,7 @@ final class SchemaDisagreementIT {
             try (var store = ThreeCoordinators.open(servers.nodes().get(n), url, Duration.ZERO, "auto-migrate = off")) {
                 var client = new StoreClient(store);
                 var head = n;
-                await().atMost(Duration.ofSeconds(60))
+                await().atMost(WAIT_MAX)
                         .ignoreExceptions()
                         .until(() -> client.append("a", head, "w", "event").equals(new Appended(head + 1)));
             }
@@ -98,7 +99,7 @@ final class SchemaDisagreementIT {
     }
 
     private static void awaitAgreement() {
-        await().atMost(Duration.ofMinutes(4))
+        await().atMost(WAIT_MAX)
                 .pollInterval(Duration.ofSeconds(3))
                 .ignoreExceptions()
                 .until(() -> servers.nodes().stream()

@@ -2,6 +2,7 @@ package dev.parvi.persistence.cassandra;
 
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.get;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -74,7 +75,8 @@ final class SmallPartitionsIT {
             try {
                 for (var n = 0; n < 10 && !appends.isDone(); n++) {
                     var before = head.get();
-                    await().pollInterval(Duration.ofMillis(10))
+                    await().atMost(WAIT_MAX)
+                            .pollInterval(Duration.ofMillis(10))
                             .until(() -> head.get() > before + 20 || appends.isDone());
                     removed = head.get() - 5;
                     get(remover.deleteTo("a", removed));

@@ -2,6 +2,7 @@ package dev.parvi.persistence.cassandra;
 
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.get;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -216,7 +217,7 @@ final class TimersIT {
         var isDown = new AtomicBoolean(true);
         try (var store = open(session -> slowAt(session, late, late + 150_000, isDown), Clocks.SYSTEM)) {
             assertThat(get(store.timers().due(OWNER, now, 10))).isEmpty();
-            await().until(TimersIT::isSweepFailing);
+            await().atMost(WAIT_MAX).until(TimersIT::isSweepFailing);
             isDown.set(false);
             awaitDue(store, now, timer("end", late), () -> {});
             assertThat(isSweepFailing()).isFalse();

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -79,7 +79,7 @@ final class TwoDatacentersIT {
                 .addContactPoint(contact)
                 .withLocalDatacenter(DATACENTERS.get(0))
                 .build()) {
-            await().atMost(Duration.ofMinutes(1))
+            await().atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThatThrownBy(() -> session.execute(version))
                             .hasMessageContaining("Not enough replicas"));
         }

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Imports a journal that the stock plugin has written. */
+@Tag("long")
 class PekkoJournalImportIT {
     private final String keyspace = StockRing.freshKeyspace();
     private final StockApplication application = new StockApplication(StockRing.stockConfig(keyspace, 500_000));
@@ -66,7 +67,6 @@ class PekkoJournalImportIT {
         assertThat(record.getTimestamp()).isEqualTo(record.getEvent().getTimeMillis());
     }
 
-    @Tag("long")
     @Test
     void a_repeated_import_continues_where_it_stopped() {
         var owner = application.own("cart|1");
@@ -97,7 +97,6 @@ class PekkoJournalImportIT {
         assertThat(importAll(new Carts()).stored()).isZero();
     }
 
-    @Tag("long")
     @Test
     void an_entity_of_another_writer_is_refused_and_the_others_are_imported() {
         application.own("cart|1").store("a");
@@ -118,7 +117,6 @@ class PekkoJournalImportIT {
         assertThat(texts("cart/2")).containsExactly("b");
     }
 
-    @Tag("long")
     @Test
     void an_entity_with_a_new_owner_is_not_overwritten() {
         var owner = application.own("cart|1");
@@ -138,7 +136,6 @@ class PekkoJournalImportIT {
         assertThat(events("cart/1")).hasSize(2);
     }
 
-    @Tag("long")
     @Test
     void an_entity_without_remaining_events_is_refused() {
         application.own("cart|1").store("a");
@@ -153,7 +150,6 @@ class PekkoJournalImportIT {
                 .contains("cart/1", "it was not changed");
     }
 
-    @Tag("long")
     @Test
     void a_journal_whose_replay_changed_is_refused() {
         var stale = application.own("cart|1");
@@ -174,7 +170,6 @@ class PekkoJournalImportIT {
         assertThat(texts("cart/1")).containsExactly("stale");
     }
 
-    @Tag("long")
     @Test
     void an_unreplayable_history_is_refused_before_anything_is_stored() {
         application.own("cart|1").store("a", "b", "c");
@@ -191,7 +186,6 @@ class PekkoJournalImportIT {
         assertThat(store.head("cart/1").join()).isZero();
     }
 
-    @Tag("long")
     @Test
     void two_persistence_ids_do_not_become_one_entity() {
         application.own("cart|1").store("a");

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.postgres;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +11,6 @@ import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.StoreClient;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,7 +27,6 @@ import java.util.function.IntSupplier;
 
 /** Concurrent callers that each append to a separate entity and record the results. Errors do not stop them. */
 final class AppendLoad {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final EventStore store;
     private final List<Thread> threads = new ArrayList<>();
@@ -72,7 +71,7 @@ final class AppendLoad {
 
     private void awaitMore(int more, IntSupplier count) {
         var goal = count.getAsInt() + more;
-        await(toString()).atMost(TIMEOUT).until(() -> count.getAsInt() >= goal);
+        await(toString()).atMost(WAIT_MAX).until(() -> count.getAsInt() >= goal);
     }
 
     void stop() throws InterruptedException {

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.postgres;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -108,7 +109,9 @@ final class PgBouncerIT {
                 .redirectOutput(folder.resolve("log").toFile())
                 .start());
         var address = "127.0.0.1:" + port + "/postgres";
-        await().ignoreExceptions().untilAsserted(() -> connect(address).close());
+        await().atMost(WAIT_MAX)
+                .ignoreExceptions()
+                .untilAsserted(() -> connect(address).close());
         return address;
     }
 }

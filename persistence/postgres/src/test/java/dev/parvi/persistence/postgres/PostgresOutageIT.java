@@ -1,5 +1,6 @@
 package dev.parvi.persistence.postgres;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.Test;
 /** Tests failures of the server: acknowledged events exist exactly once, rejected ones do not exist, and the store recovers. */
 final class PostgresOutageIT {
     private static final int CALLERS = 24;
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String[] SHORT_TIMEOUTS = {
         "postgres.connect-timeout = 1s", "postgres.statement-timeout = 1s", "postgres.outcome-timeout = 1s"
     };
@@ -109,7 +109,7 @@ final class PostgresOutageIT {
         var client = new StoreClient(store);
         client.append("a", 0, "w", "one");
         server.kill();
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .until(() -> StoreClient.failureOf(store.append(StoreClient.appendOf("a", 1, "w", "two")))
                         instanceof NotServing);
         var begin = System.nanoTime();
@@ -121,9 +121,9 @@ final class PostgresOutageIT {
         }
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(50));
         server.start();
-        assertThat(await().atMost(TIMEOUT).ignoreExceptions().until(() -> client.head("a"), answered -> true))
+        assertThat(await().atMost(WAIT_MAX).ignoreExceptions().until(() -> client.head("a"), answered -> true))
                 .isEqualTo(1);
-        assertThat(await().atMost(TIMEOUT)
+        assertThat(await().atMost(WAIT_MAX)
                         .ignoreExceptions()
                         .until(() -> client.append("a", 1, "w", "two"), answered -> true))
                 .isEqualTo(new Appended(2));
@@ -136,12 +136,12 @@ final class PostgresOutageIT {
         server.start("-c", "synchronous_standby_names=nobody");
         var client = new StoreClient(store);
         // The store may first have to detect that its connections to the killed server are closed.
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .until(() -> StoreClient.failureOf(store.append(StoreClient.appendOf("a", 0, "w", "one")))
                         instanceof OutcomeUnknown);
         server.kill();
         server.start();
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .ignoreExceptions()
                 .until(() -> client.append("a", 0, "w", "one"), new Appended(1)::equals);
         assertThat(client.records("a")).containsExactly("one");

@@ -2,6 +2,7 @@ package dev.parvi.persistence.postgres;
 
 import static dev.parvi.persistence.StoreClient.failureOf;
 import static dev.parvi.persistence.StoreClient.get;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,7 +29,6 @@ import dev.parvi.protobuf.TimersChanged;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves the positions of consumers between real servers with {@code pg_dump}. */
 final class RestoredDumpIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String TYPE = "t/";
 
     /** The source is the second. The first has lower transaction ids, and the third higher ones. */
@@ -100,7 +99,7 @@ final class RestoredDumpIT {
                     "c",
                     ConsumerPosition.newBuilder().setCursor(page.next()).addHeld(count));
         }));
-        await().atMost(TIMEOUT).until(() -> received.size() > 40);
+        await().atMost(WAIT_MAX).until(() -> received.size() > 40);
         var dump = dump(origin);
         isStopping.set(true);
         running.forEach(CompletableFuture::join);

@@ -3,6 +3,7 @@ package dev.parvi.persistence.postgres;
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.failureOf;
 import static dev.parvi.persistence.StoreClient.get;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,7 +16,6 @@ import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -177,6 +177,6 @@ final class SynchronousStandbyIT {
     }
 
     private static ConditionFactory patiently() {
-        return await().atMost(Duration.ofMinutes(1)).ignoreExceptions();
+        return await().atMost(WAIT_MAX).ignoreExceptions();
     }
 }

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -131,7 +132,7 @@ class CatalogIT {
             assertThat(RunningNode.ask("POST", http + "/item/a/count", "{}").statusCode())
                     .isEqualTo(200);
             try (var used = open(folder.resolve("data/parvi.db"))) {
-                await().atMost(RunningNode.START_MAX)
+                await().atMost(WAIT_MAX)
                         .until(() -> !used.timers()
                                 .of(position("steps"), "item/a")
                                 .join()
@@ -545,7 +546,7 @@ class CatalogIT {
 
     private String refusal(String jars) throws InterruptedException {
         try (var node = RunningNode.start(folder, "--entities", jars)) {
-            assertThat(node.awaitExit(RunningNode.START_MAX)).as(node.out()).isEqualTo(2);
+            assertThat(node.awaitExit(WAIT_MAX)).as(node.out()).isEqualTo(2);
             return node.err().strip();
         }
     }

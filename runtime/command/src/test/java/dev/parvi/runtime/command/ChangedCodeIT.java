@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -8,13 +9,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a corrected event method of an entity with snapshots, with killed nodes before and after the change. */
+@Tag("long")
 final class ChangedCodeIT {
     private static final Path SOURCE = Path.of("src/test/java/dev/parvi/runtime/command/TestCounter.java");
     private static final int COMMANDS = 10;
@@ -69,7 +71,7 @@ final class ChangedCodeIT {
 
     private static void awaitSnapshot(RunningNode counter, long revision) {
         Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
+                .atMost(WAIT_MAX)
                 .untilAsserted(() -> assertThat(
                                 counter.management("GET", "/explain/counter/a").body())
                         .contains("\"snapshotRevision\":\"" + revision + "\""));

@@ -1,21 +1,20 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.parvi.runtime.ChildJvm;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class ClusterCommandIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration START_MAX = Duration.ofSeconds(120);
     private static final Pattern LINE = Pattern.compile(
             "node (\\d+)  pid (\\d+)  (http://127\\.0\\.0\\.1:\\d+)  management (http://127\\.0\\.0\\.1:\\d+)");
 
@@ -28,7 +27,7 @@ class ClusterCommandIT {
             var lines = awaitLines(cluster, 3);
             var nodes = lines.stream().map(ClusterCommandIT::node).toList();
             // A node is ready as soon as it is up itself. It learns the status of the others later by gossip.
-            nodes.forEach(node -> await().atMost(SOON).until(() -> node.members() == 3));
+            nodes.forEach(node -> await().atMost(WAIT_MAX).until(() -> node.members() == 3));
             for (int i = 0; i < 12; i++)
                 assertThat(nodes.get(i % 3).add("c" + i, i + 1)).contains("\"" + (i + 1) + "\"");
 
@@ -37,27 +36,26 @@ class ClusterCommandIT {
                 var survivor = nodes.get(1 + i % 2);
                 var path = "/counter/c" + i;
                 var value = "\"" + (i + 1) + "\"";
-                var answer = await().atMost(SOON)
+                var answer = await().atMost(WAIT_MAX)
                         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                         .until(() -> survivor.ask(path), got -> got.statusCode() == 200);
                 assertThat(answer.body()).contains(value);
             }
-            await().atMost(SOON).until(() -> cluster.outLines().size() == 4);
+            await().atMost(WAIT_MAX).until(() -> cluster.outLines().size() == 4);
             assertThat(cluster.outLines().get(3)).startsWith("node 1  pid").contains("ended with 137");
 
             cluster.terminate();
-            assertThat(cluster.awaitExit(SOON)).isZero();
+            assertThat(cluster.awaitExit(WAIT_MAX)).isZero();
             assertThat(lines).noneMatch(line -> ParviProcess.isRunning(pid(line)));
         }
     }
 
-    @Tag("long")
     @Test
     void nodes_stop_when_the_command_that_started_them_is_killed() throws InterruptedException {
         try (var cluster = start(1)) {
             var lines = awaitLines(cluster, 1);
             cluster.killHard();
-            await().atMost(SOON).until(() -> lines.stream().noneMatch(line -> ParviProcess.isRunning(pid(line))));
+            await().atMost(WAIT_MAX).until(() -> lines.stream().noneMatch(line -> ParviProcess.isRunning(pid(line))));
         }
     }
 
@@ -78,7 +76,7 @@ class ClusterCommandIT {
     }
 
     private static List<String> awaitLines(ChildJvm cluster, int nodes) {
-        await().atMost(START_MAX)
+        await().atMost(WAIT_MAX)
                 .failFast(cluster::requireAlive)
                 .until(() -> cluster.outLines().size() == nodes);
         var lines = cluster.outLines();

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a consumer that sends a command for each event. */
 @Order(2)
 class ConsumerIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int EVENTS = 200;
     private static final String DIVIDED = "now has one worker for each of the slices";
 
@@ -80,7 +80,7 @@ class ConsumerIT {
                 var second = RunningNode.start(folder, options)) {
             var node = RunningNode.awaitReady(folder, first);
             var survivor = RunningNode.awaitReady(folder, second);
-            await().atMost(SOON).until(() -> survivor.members() == 2);
+            await().atMost(WAIT_MAX).until(() -> survivor.members() == 2);
             for (var n = 0; n < EVENTS / 2; n++) copy(node, n);
             first.killHard();
             for (var n = EVENTS / 2; n < EVENTS; n++) copy(survivor, n);
@@ -89,11 +89,13 @@ class ConsumerIT {
         try (var third = RunningNode.start(folder, options)) {
             var node = RunningNode.awaitReady(folder, third);
             copy(node, EVENTS);
-            await().atMost(SOON).until(() -> node.get("copies"), count -> count.contains("\"" + (EVENTS + 1) + "\""));
+            await().atMost(WAIT_MAX)
+                    .until(() -> node.get("copies"), count -> count.contains("\"" + (EVENTS + 1) + "\""));
         }
     }
 
     @Test
+    @Tag("long")
     void the_events_of_deleted_entities_have_their_effects_although_the_node_is_killed() throws InterruptedException {
         deleteAndKill();
     }
@@ -117,7 +119,7 @@ class ConsumerIT {
                 var id = "source" + n / 4;
                 add(node, id, "copy to copies");
                 if (n % 4 == 3)
-                    await().atMost(SOON)
+                    await().atMost(WAIT_MAX)
                             .pollDelay(Duration.ZERO)
                             .until(
                                     () -> RunningNode.ask("DELETE", node.http() + "/counter/" + id, "")
@@ -129,7 +131,7 @@ class ConsumerIT {
         try (var second = RunningNode.start(folder, options)) {
             var node = RunningNode.awaitReady(folder, second);
             awaitCopies(node);
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(
                             () -> node.ask("/counter/events?limit=1000").body(),
                             feed -> feed.contains("deleted")
@@ -138,6 +140,7 @@ class ConsumerIT {
     }
 
     @Test
+    @Tag("long")
     void scheduled_commands_take_effect_once_although_all_nodes_were_killed() throws InterruptedException {
         scheduleAndKill();
     }
@@ -160,7 +163,7 @@ class ConsumerIT {
             var node = RunningNode.awaitReady(folder, first);
             time = Instant.now().plus(Duration.ofSeconds(10));
             for (var n = 0; n < EVENTS; n++) add(node, "source" + n % 20, "copy to copies at " + time);
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(() -> !node.management("GET", "/consumers").body().contains("waitingSince"));
             first.killHard();
         }
@@ -168,7 +171,7 @@ class ConsumerIT {
                 var third = RunningNode.start(folder, options)) {
             RunningNode.awaitReady(folder, second);
             var survivor = RunningNode.awaitReady(folder, third);
-            await().atMost(SOON).until(() -> !survivor.get("copies").contains("\"0\""));
+            await().atMost(WAIT_MAX).until(() -> !survivor.get("copies").contains("\"0\""));
             assertThat(Instant.now()).isAfterOrEqualTo(time);
             second.killHard();
             awaitCopies(survivor);
@@ -176,6 +179,7 @@ class ConsumerIT {
     }
 
     @Test
+    @Tag("long")
     void workers_are_divided_when_all_nodes_ask_for_it_and_each_effect_happens_once() throws InterruptedException {
         divideAndKill();
     }
@@ -202,16 +206,16 @@ class ConsumerIT {
             add(node, "later", "copy to copies at 2100-01-01T00:00:00Z");
             try (var second = RunningNode.start(folder, sixteen)) {
                 var asking = RunningNode.awaitReady(folder, second);
-                await().atMost(SOON).until(() -> asking.members() == 2);
+                await().atMost(WAIT_MAX).until(() -> asking.members() == 2);
                 for (var n = 0; n < EVENTS / 4; n++) copy(asking, n);
-                await().atMost(SOON).until(() -> asking.get("copies").contains("\"" + EVENTS / 4 + "\""));
+                await().atMost(WAIT_MAX).until(() -> asking.get("copies").contains("\"" + EVENTS / 4 + "\""));
                 var time = Instant.now().plus(Duration.ofSeconds(20));
                 for (var n = 0; n < EVENTS / 4; n++) add(asking, "source" + n, "copy to copies at " + time);
                 assertThat(first.out() + second.out()).doesNotContain(DIVIDED);
 
                 first.killHard();
                 for (var n = 0; n < EVENTS / 4; n++) copy(asking, n);
-                await().atMost(SOON).until(() -> second.out().split(DIVIDED, -1).length > DeliveryStore.WORKERS);
+                await().atMost(WAIT_MAX).until(() -> second.out().split(DIVIDED, -1).length > DeliveryStore.WORKERS);
                 second.killHard();
             }
         }
@@ -225,7 +229,7 @@ class ConsumerIT {
             assertThat(consumers(node, "copying-consumer", "--skip", "counter/broken"))
                     .startsWith("0");
             awaitCopies(node);
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(() -> !node.management("GET", "/consumers").body().contains("waitingSince"));
             assertThat(node.get("copies")).contains("\"" + EVENTS + "\"");
             assertThat(node.management("GET", "/explain/counter/later").body()).contains("2100-01-01T00:00:00Z");
@@ -240,8 +244,8 @@ class ConsumerIT {
             add(node, "broken", "copy to ");
             add(node, "broken", "copy to copies");
             add(node, "intact", "copy to copies");
-            await().atMost(SOON).until(() -> node.get("copies").contains("\"1\""));
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX).until(() -> node.get("copies").contains("\"1\""));
+            await().atMost(WAIT_MAX)
                     .until(() -> node.management("GET", "/consumers").body().contains("\"attempts\":2"));
             assertThat(node.get("copies")).contains("\"1\"");
             assertThat(node.management("POST", "/consumers/skip/copying-consumer/counter/intact?revision=1")
@@ -250,8 +254,8 @@ class ConsumerIT {
             assertThat(node.management("POST", "/consumers/skip/copying-consumer/counter/broken?revision=1")
                             .statusCode())
                     .isEqualTo(200);
-            await().atMost(SOON).until(() -> node.get("copies").contains("\"2\""));
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX).until(() -> node.get("copies").contains("\"2\""));
+            await().atMost(WAIT_MAX)
                     .until(() -> node.management("GET", "/consumers").body().contains("\"held\":[]"));
         }
     }
@@ -263,12 +267,12 @@ class ConsumerIT {
                 RunningNode.start(folder, "--set", "parvi.node.consumers=off", "--set", "parvi.metrics.interval=1s")) {
             var node = RunningNode.awaitReady(folder, idle);
             add(node, "source", "copy to copies");
-            await().atMost(SOON).until(() -> lag(node) >= 2);
+            await().atMost(WAIT_MAX).until(() -> lag(node) >= 2);
             assertThat(consumers(node, "copying-consumer")).startsWith("0 CONSUMER");
         }
         try (var working = RunningNode.start(folder, "--set", "parvi.metrics.interval=1s")) {
             var node = RunningNode.awaitReady(folder, working);
-            await().atMost(SOON).until(() -> lag(node) == 0);
+            await().atMost(WAIT_MAX).until(() -> lag(node) == 0);
             assertThat(node.get("copies")).contains("\"1\"");
         }
     }
@@ -289,21 +293,21 @@ class ConsumerIT {
         try (var only = RunningNode.start(folder)) {
             var node = RunningNode.awaitReady(folder, only);
             add(node, "broken", "copy to ");
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(() -> node.management("GET", "/consumers").body().contains("no target"));
             add(node, "broken", "copy to copies");
             add(node, "intact", "copy to copies");
-            await().atMost(SOON).until(() -> !node.get("copies").contains("\"0\""));
+            await().atMost(WAIT_MAX).until(() -> !node.get("copies").contains("\"0\""));
             assertThat(node.management("GET", "/explain/counter/broken").body())
                     .contains(
                             "\"pending\":[{\"consumer\":\"copying-consumer\",\"revision\":\"1\"",
                             "\"consumer-failed\"");
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(() -> node.management("GET", "/explain/counter/intact")
                             .body()
                             .contains("\"pending\":[]"));
             add(node, "later", "copy to copies at 2100-01-01T00:00:00Z");
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(() -> node.management("GET", "/explain/counter/later")
                             .body()
                             .contains(
@@ -341,7 +345,7 @@ class ConsumerIT {
     }
 
     private static void awaitCopies(RunningNode node) {
-        await().atMost(SOON).until(() -> node.get("copies"), count -> count.contains("\"" + EVENTS + "\""));
+        await().atMost(WAIT_MAX).until(() -> node.get("copies"), count -> count.contains("\"" + EVENTS + "\""));
     }
 
     private static void copy(RunningNode node, int n) {
@@ -350,7 +354,7 @@ class ConsumerIT {
 
     private static void add(RunningNode node, String id, String note) {
         var body = "{\"amount\": 1, \"note\": \"" + note + "\"}";
-        var answer = await().atMost(SOON)
+        var answer = await().atMost(WAIT_MAX)
                 .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                 .until(
                         () -> RunningNode.ask("POST", node.http() + "/counter/" + id + "/add", body),

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores a moment before deletions from the backup of a killed node, and repeats them. */
+@Tag("long")
 class DeleteAgainIT {
     private static final String PAUSED = "--set=parvi.node.consumers=off";
 
@@ -46,10 +49,9 @@ class DeleteAgainIT {
         }
         try (var child = RunningNode.start(restored)) {
             var node = RunningNode.awaitReady(restored, child);
-            await().atMost(RunningNode.START_MAX)
-                    .until(() -> node.get("receiver").contains("7"));
+            await().atMost(WAIT_MAX).until(() -> node.get("receiver").contains("7"));
 
-            await().atMost(RunningNode.START_MAX).untilAsserted(() -> {
+            await().atMost(WAIT_MAX).untilAsserted(() -> {
                 assertThat(parvi("delete-again")).as(output).isEqualTo(6);
                 assertThat(output).contains("and left 3");
             });
@@ -61,7 +63,7 @@ class DeleteAgainIT {
             assertThat(node.get("emptied")).contains("10000");
 
             node.add("emptied", -10_000, "emptying");
-            await().atMost(RunningNode.START_MAX).untilAsserted(() -> {
+            await().atMost(WAIT_MAX).untilAsserted(() -> {
                 assertThat(parvi("delete-again", "--force=counter/changed", "--force=counter/held", "--json"))
                         .isEqualTo(6);
                 assertThat(node.get("emptied") + node.get("changed")).doesNotContain("\"count\"");
@@ -109,7 +111,7 @@ class DeleteAgainIT {
 
     private static Instant awaitCut(RunningNode node) {
         var now = Instant.now();
-        await().atMost(RunningNode.START_MAX).until(() -> {
+        await().atMost(WAIT_MAX).until(() -> {
             var parts = node.status().split("\"lastCut\":\"", 2);
             return parts.length == 2
                     && Instant.parse(parts[1].split("\"", 2)[0]).isAfter(now);

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,9 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a deleted entity on a real node with SQLite, from the acknowledgement to a backup and its import. */
+@Tag("long")
 class DeletionIT {
     private static final String[] SNAPSHOT_OFTEN = {"--set", "parvi.sharding.snapshot-every=3"};
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final int EVENTS = 7;
     private static final long TOMBSTONE = EVENTS + 1;
 
@@ -76,7 +77,7 @@ class DeletionIT {
                     "Idempotency-Key",
                     "failing");
             assertThat(deletion(node, "once", "end").statusCode()).isEqualTo(204);
-            await().atMost(SOON)
+            await().atMost(WAIT_MAX)
                     .until(
                             () -> node.management("GET", "/consumers")
                                     .body()
@@ -96,7 +97,8 @@ class DeletionIT {
                     .isEqualTo(2);
             assertThat(parvi("consumers", ".purge-counter", "--force", "counter/once", "--node", node.management()))
                     .isZero();
-            await().atMost(SOON).until(() -> !node.ask("/counter/events").body().contains("added"));
+            await().atMost(WAIT_MAX)
+                    .until(() -> !node.ask("/counter/events").body().contains("added"));
 
             add(node, "a");
             add(node, "b");
@@ -120,7 +122,6 @@ class DeletionIT {
         assertThat(out.toString()).contains("     8  ", ".Delete", "\"deleted\"", "key end", "is at revision 8.");
     }
 
-    @Tag("long")
     @Test
     void an_interrupted_deletion_is_completed_after_a_crash() throws InterruptedException {
         try (var child = RunningNode.start(folder, SNAPSHOT_OFTEN)) {
@@ -146,7 +147,7 @@ class DeletionIT {
 
     /** The snapshot is saved concurrently with the response to the last command. */
     private static Snapshot awaitSnapshot(EventStore store, String entity) {
-        return await().atMost(SOON)
+        return await().atMost(WAIT_MAX)
                 .until(
                         () -> store.load(entity, SnapshotRange.ALL).join(),
                         found -> found.filter(latest -> latest.revision() == 6).isPresent())
@@ -178,7 +179,6 @@ class DeletionIT {
         return new Record(JournalRecord.newBuilder().setEvent(event).build().toByteString(), "end");
     }
 
-    @Tag("long")
     @Test
     void a_deleted_entity_stays_deleted_after_the_import_of_any_backup() throws InterruptedException {
         try (var child = RunningNode.start(folder, SNAPSHOT_OFTEN)) {
@@ -237,7 +237,7 @@ class DeletionIT {
 
     /** The counter has a consumer, so its events are removed after the response. */
     private void awaitPurge(String entity) {
-        await().atMost(SOON)
+        await().atMost(WAIT_MAX)
                 .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(() -> requireOnlyTombstone("data", entity));
     }

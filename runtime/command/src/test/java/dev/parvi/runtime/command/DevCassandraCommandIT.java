@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -19,8 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DevCassandraCommandIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final Duration START_MAX = Duration.ofSeconds(180);
     private static final Pattern NODE = Pattern.compile("node 1  pid (\\d+)  (127\\.0\\.0\\.1:\\d+)");
 
     @TempDir
@@ -32,13 +30,13 @@ class DevCassandraCommandIT {
         try (var command = start("--port", "0")) {
             var pid = awaitServing(command);
             command.terminate();
-            assertThat(command.awaitExit(SOON)).isZero();
+            assertThat(command.awaitExit(WAIT_MAX)).isZero();
             assertThat(ParviProcess.isRunning(pid)).isFalse();
         }
         try (var command = start("--port", "0")) {
             var pid = awaitServing(command);
             command.killHard();
-            await().atMost(SOON).until(() -> !ParviProcess.isRunning(pid));
+            await().atMost(WAIT_MAX).until(() -> !ParviProcess.isRunning(pid));
         }
     }
 
@@ -46,7 +44,7 @@ class DevCassandraCommandIT {
     void a_port_in_use_is_reported_in_one_sentence() throws InterruptedException, IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var command = start("--port", String.valueOf(taken.getLocalPort()))) {
-            assertThat(command.awaitExit(SOON)).isEqualTo(StartFailure.Exit.MACHINE.code());
+            assertThat(command.awaitExit(WAIT_MAX)).isEqualTo(StartFailure.Exit.MACHINE.code());
             assertThat(command.err())
                     .startsWith("parvi: Port " + taken.getLocalPort() + " on 127.0.0.1 is not available")
                     .hasLineCount(1);
@@ -65,7 +63,7 @@ class DevCassandraCommandIT {
 
     /** Waits until Cassandra is available and returns its process id. */
     private static long awaitServing(ChildJvm command) {
-        await().atMost(START_MAX).until(() -> {
+        await().atMost(WAIT_MAX).until(() -> {
             command.requireAlive();
             return command.outLines().stream().anyMatch(line -> line.startsWith("parvi run --store cassandra://"));
         });

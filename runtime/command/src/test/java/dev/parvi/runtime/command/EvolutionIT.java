@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
@@ -522,7 +523,7 @@ class EvolutionIT {
         }
 
         try (var node = RunningNode.start(folder, "--entities", swapped.toString())) {
-            assertThat(node.awaitExit(RunningNode.START_MAX)).as(node.out()).isEqualTo(2);
+            assertThat(node.awaitExit(WAIT_MAX)).as(node.out()).isEqualTo(2);
             assertThat(node.err().strip())
                     .isEqualTo(
                             "parvi: Stored events of item do not fit item.proto: released of shop.v1.ItemEvent has the number 3,"

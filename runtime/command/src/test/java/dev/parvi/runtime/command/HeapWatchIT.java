@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.runtime.ChildJvm;
@@ -28,7 +29,7 @@ class HeapWatchIT {
     @Test
     void the_process_continues_if_the_memory_is_released() throws InterruptedException {
         try (var child = start(50, Duration.ofSeconds(3))) {
-            assertThat(child.awaitExit(TIMEOUT)).isZero();
+            assertThat(child.awaitExit(WAIT_MAX)).isZero();
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,7 +53,7 @@ class Ipv6IT {
     private void assertOneCluster(ChildJvm one, ChildJvm other) {
         var first = RunningNode.awaitReady(folder, one);
         var second = RunningNode.awaitReady(folder, other);
-        await().atMost(Duration.ofSeconds(60)).until(() -> first.members() == 2 && second.members() == 2);
+        await().atMost(WAIT_MAX).until(() -> first.members() == 2 && second.members() == 2);
         assertThat(first.http()).startsWith("http://[::1]:");
         assertThat(first.status()).contains("\"management\":\"" + first.management() + '"', "pekko://parvi@[::1]:");
         for (var id = 0; id < 10; id++) {

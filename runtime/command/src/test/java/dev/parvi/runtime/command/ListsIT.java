@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,10 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lists items by fields, on a real node with SQLite. */
+@Tag("long")
 class ListsIT {
     private static final String SERVICE = "event: \"ItemEvent\"};\n}";
     private static final String METHODS = """
@@ -68,7 +71,7 @@ class ListsIT {
         }
         try (var process = RunningNode.start(folder, "--entities", second.toString())) {
             var node = RunningNode.awaitReady(folder, process);
-            await().atMost(RunningNode.START_MAX).until(() -> {
+            await().atMost(WAIT_MAX).until(() -> {
                 var answer = node.ask("/item?onHand.from=1058&orderBy=-onHand");
                 assertThat(answer.statusCode()).as(answer.body()).isIn(200, 503);
                 return answer.statusCode() == 200;

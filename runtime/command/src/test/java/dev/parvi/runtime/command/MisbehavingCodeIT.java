@@ -1,12 +1,12 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.parvi.runtime.ChildJvm;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests that a node stays available and responds in time if the code of an entity misbehaves. */
 class MisbehavingCodeIT {
     private static final String REQUEST_TIMEOUT = "Request-Timeout";
-    private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
     static Path folder;
@@ -58,14 +57,14 @@ class MisbehavingCodeIT {
                             "3"),
                     clients));
         }
-        await().atMost(SOON).until(() -> jvm.out().contains(" has been in its code for"));
+        await().atMost(WAIT_MAX).until(() -> jvm.out().contains(" has been in its code for"));
 
         assertThat(RunningNode.ask("POST", node.http() + "/counter/other/add", "{}", REQUEST_TIMEOUT, "2")
                         .statusCode())
                 .isEqualTo(200);
         assertThat(node.ask("/nothing").statusCode()).isEqualTo(404);
         assertThat(node.management("GET", "/explain/counter/stuck-0").body()).contains("slow-code", "(Add)");
-        await().atMost(SOON)
+        await().atMost(WAIT_MAX)
                 .until(
                         () -> node.management("GET", "/metrics").body(),
                         shown -> shown.lines()

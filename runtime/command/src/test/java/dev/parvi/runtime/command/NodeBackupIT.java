@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,15 +8,15 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the backup that nodes write by themselves. */
+@Tag("long")
 class NodeBackupIT {
-    private static final Duration WAIT_MAX = Duration.ofSeconds(90);
     private static final Pattern LAST_CUT = Pattern.compile("\"lastCut\":\"([^\"]+)\"");
 
     @TempDir

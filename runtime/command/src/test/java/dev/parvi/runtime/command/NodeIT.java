@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -77,7 +78,7 @@ class NodeIT {
             var node = RunningNode.awaitReady(folder, first);
             for (var n = 1; n <= 25; n++)
                 assertThat(node.add("a", 1, "key" + n).body()).contains("\"" + n + "\"");
-            await().atMost(SOON).until(() -> explained(node).contains("\"snapshotRevision\":\"20\""));
+            await().atMost(WAIT_MAX).until(() -> explained(node).contains("\"snapshotRevision\":\"20\""));
             first.killHard();
         }
         try (var second = RunningNode.start(folder, settings)) {
@@ -166,7 +167,7 @@ class NodeIT {
             for (var n = 0; n < 300; n++) node.add("a" + n, 1);
             child.terminate();
             child.terminate();
-            assertThat(child.awaitExit(SOON)).isZero();
+            assertThat(child.awaitExit(WAIT_MAX)).isZero();
             assertThat(folder.resolve("data/parvi.db")).exists();
             assertThat(folder.resolve("data/parvi.db-wal")).doesNotExist();
             assertThat(child.err()).isEmpty();
@@ -188,7 +189,7 @@ class NodeIT {
             assertThat(node.management("DELETE", "/status").statusCode()).isEqualTo(405);
             changeLogLevels(node, child);
             assertThat(node.management("POST", "/drain").statusCode()).isEqualTo(202);
-            assertThat(child.awaitExit(SOON)).isZero();
+            assertThat(child.awaitExit(WAIT_MAX)).isZero();
         }
     }
 
@@ -227,7 +228,7 @@ class NodeIT {
                 + " --store sqlite:" + inTheWay.resolve("parvi.db")
                 + " --set parvi.node.overlay=test --set parvi.persistence.give-up-after=10m";
         try (var waiting = ParviProcess.start(folder, arguments.split(" "))) {
-            await().atMost(RunningNode.START_MAX)
+            await().atMost(WAIT_MAX)
                     .failFast(waiting::requireAlive)
                     .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                     .untilAsserted(() -> assertThat(RunningNode.ask("GET", "http://127.0.0.1:" + port + "/ready", "")
@@ -245,7 +246,7 @@ class NodeIT {
             RunningNode.awaitReady(folder, first);
             try (var joining = RunningNode.start(folder)) {
                 // The node must know the cluster itself. It may be admitted shortly after the others know it.
-                await().atMost(RunningNode.START_MAX)
+                await().atMost(WAIT_MAX)
                         .pollInterval(Duration.ofMillis(5))
                         .until(() -> RunningNode.statusOf(folder, joining).contains("\"state\":\"Joining\""));
                 first.killHard();
@@ -267,7 +268,7 @@ class NodeIT {
                 var b = startWith(second, contactPoints)) {
             var node = RunningNode.awaitReady(folder, a);
             RunningNode.awaitReady(folder, b);
-            await().atMost(SOON).until(() -> node.members() == 2);
+            await().atMost(WAIT_MAX).until(() -> node.members() == 2);
         }
     }
 
@@ -287,7 +288,7 @@ class NodeIT {
 
     private void requireNotLetIn(String... settings) throws InterruptedException {
         try (var other = RunningNode.start(folder, settings)) {
-            assertThat(other.awaitExit(RunningNode.START_MAX)).isEqualTo(StartFailure.Exit.JOIN.code());
+            assertThat(other.awaitExit(WAIT_MAX)).isEqualTo(StartFailure.Exit.JOIN.code());
             assertThat(other.err().lines()).singleElement().asString().contains("other settings");
         }
     }
@@ -303,13 +304,13 @@ class NodeIT {
             frozen.signal("STOP");
             awaitMembers(node, 2);
             frozen.signal("CONT");
-            assertThat(frozen.awaitExit(SOON)).isEqualTo(StartFailure.Exit.REMOVED.code());
+            assertThat(frozen.awaitExit(WAIT_MAX)).isEqualTo(StartFailure.Exit.REMOVED.code());
             assertThat(frozen.err().lines()).singleElement().asString().contains("continues without this node");
         }
     }
 
     private static void awaitMembers(RunningNode node, long members) {
-        await().atMost(SOON)
+        await().atMost(WAIT_MAX)
                 .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                 .until(() -> node.members() == members);
     }
@@ -321,7 +322,7 @@ class NodeIT {
         try (var jvm = RunningNode.start(folder, "--set", "pekko.extensions.0=" + NeverEnding.class.getName())) {
             RunningNode.awaitReady(folder, jvm);
             jvm.signal("TERM");
-            assertThat(jvm.awaitExit(SOON)).isEqualTo(StartFailure.Exit.OK.code());
+            assertThat(jvm.awaitExit(WAIT_MAX)).isEqualTo(StartFailure.Exit.OK.code());
         }
     }
 

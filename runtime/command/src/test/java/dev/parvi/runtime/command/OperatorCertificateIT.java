@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -45,7 +46,7 @@ class OperatorCertificateIT {
             assertThat(olga.send(request, BodyHandlers.discarding()).statusCode())
                     .isEqualTo(200);
 
-            await().until(() -> Instant.now().isAfter(expires));
+            await().atMost(WAIT_MAX).until(() -> Instant.now().isAfter(expires));
 
             assertThat(olga.send(request, BodyHandlers.discarding()).statusCode())
                     .isEqualTo(401);

@@ -1,5 +1,7 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
+
 import dev.parvi.runtime.ChildJvm;
 import java.io.File;
 import java.io.IOException;
@@ -48,7 +50,7 @@ final class ParviProcess {
             var data = Files.createTempDirectory(folder, "data").toString();
             var run = "run --port 0 --management-port 0 --stop-when-ready --data " + data;
             try (var node = ChildJvm.start(folder, options, Parvi.class, run.split(" "))) {
-                if (node.awaitExit(RunningNode.START_MAX) != 0) return LOADED;
+                if (node.awaitExit(WAIT_MAX) != 0) return LOADED;
             }
             return List.of(
                     "-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-Xlog:cds+dynamic=off", "-cp", classPath);

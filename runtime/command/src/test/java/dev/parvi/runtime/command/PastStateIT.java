@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,7 +8,6 @@ import dev.parvi.runtime.ChildJvm;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +104,7 @@ final class PastStateIT {
 
     @Test
     void a_deleted_entity_has_no_history_after_its_purge() {
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(WAIT_MAX)
                 .until(() -> node.management("GET", "/state/counter/gone?at=1").statusCode() != 200);
 
         assertThat(parvi(USAGE, "gone", "--at", "1")).isEmpty();

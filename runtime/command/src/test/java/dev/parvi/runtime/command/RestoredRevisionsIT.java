@@ -1,5 +1,7 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,20 +21,20 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies an older SQLite file back, and tests that nothing from the lost history is taken for the new one. */
+@Tag("long")
 class RestoredRevisionsIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String[] SNAPSHOT_OFTEN = {"--set", "parvi.sharding.snapshot-every=2"};
     private static final long GENERATION = 500_000;
     private static final long SECOND = Generations.shown(2, GENERATION);
@@ -44,7 +46,7 @@ class RestoredRevisionsIT {
     private String listCursor = "";
 
     @Test
-    @Timeout(300)
+    @Timeout(TEST_SECONDS_MAX)
     void revisions_keys_and_cursors_are_not_used_again() throws IOException, InterruptedException {
         try (var child = RunningNode.start(folder, SNAPSHOT_OFTEN)) {
             var node = RunningNode.awaitReady(folder, child);
@@ -59,7 +61,7 @@ class RestoredRevisionsIT {
             var node = RunningNode.awaitReady(folder, child);
             assertThat(revision(add(node, "a", 1000, "copy to copies"))).isEqualTo(2);
             add(node, "a", 1000, "copy to copies");
-            await().atMost(SOON).until(() -> node.get("copies").contains("\"2000\""));
+            await().atMost(WAIT_MAX).until(() -> node.get("copies").contains("\"2000\""));
             child.killHard();
         }
         restore();
@@ -112,8 +114,8 @@ class RestoredRevisionsIT {
     }
 
     private void requireNewKeys(RunningNode node) {
-        await().atMost(SOON).until(() -> node.get("copies").contains("\"100\""));
-        await().atMost(SOON).until(() -> node.get("later").contains("\"10\""));
+        await().atMost(WAIT_MAX).until(() -> node.get("copies").contains("\"100\""));
+        await().atMost(WAIT_MAX).until(() -> node.get("later").contains("\"10\""));
         assertThat(parvi("history", "counter/copies")).contains("key copying-consumer/" + SECOND + "/counter/a/0/");
         assertThat(parvi("history", "counter/later")).contains("key copying-consumer/" + (SECOND + 1) + "@");
         try (var store = open("data")) {
@@ -150,7 +152,7 @@ class RestoredRevisionsIT {
                         .containsExactly(revision));
 
         add(node, "b", 1, "copy to ");
-        await().atMost(SOON)
+        await().atMost(WAIT_MAX)
                 .until(() -> revisions(node.management("GET", "/consumers")).contains(SECOND));
         var skip = "/consumers/skip/copying-consumer/counter/b?revision=";
         assertThat(node.management("POST", skip + 2).statusCode()).isEqualTo(404);
@@ -161,7 +163,7 @@ class RestoredRevisionsIT {
     private void requirePurge(RunningNode node) {
         assertThat(revision(RunningNode.ask("DELETE", node.http() + "/counter/copies", "")))
                 .isEqualTo(SECOND);
-        await().atMost(SOON)
+        await().atMost(WAIT_MAX)
                 .until(
                         () -> revisions(node.management("GET", "/history/counter/copies")),
                         List.of(SECOND, SECOND)::equals);

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.awaitility.Awaitility.await;
 
 import dev.parvi.runtime.ChildJvm;
@@ -49,7 +50,7 @@ record RunningNode(String http, String management) {
 
     /** Waits until the process is ready. */
     static RunningNode awaitReady(Path folder, ChildJvm child) {
-        return await().atMost(START_MAX)
+        return await().atMost(WAIT_MAX)
                 .failFast(child::requireAlive)
                 .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                 .until(() -> find(folder, child), Optional::isPresent)

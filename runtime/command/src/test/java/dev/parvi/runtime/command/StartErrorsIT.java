@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -169,7 +170,7 @@ class StartErrorsIT {
         all.addAll(List.of("--set", "parvi.node.cluster=" + cluster));
         all.addAll(List.of("--data", folder.resolve("data-" + cluster).toString()));
         try (var child = ParviProcess.start(folder, all.toArray(String[]::new))) {
-            return child.awaitExit(RunningNode.START_MAX);
+            return child.awaitExit(WAIT_MAX);
         }
     }
 
@@ -209,9 +210,7 @@ class StartErrorsIT {
 
     private void assertFailure(int code, String expected, String... arguments) throws InterruptedException {
         try (var child = ParviProcess.start(folder, withData(arguments))) {
-            assertThat(child.awaitExit(RunningNode.START_MAX))
-                    .as(child.out() + child.err())
-                    .isEqualTo(code);
+            assertThat(child.awaitExit(WAIT_MAX)).as(child.out() + child.err()).isEqualTo(code);
             assertSentence(child.err(), expected);
         }
     }

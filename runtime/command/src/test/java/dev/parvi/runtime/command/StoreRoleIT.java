@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -21,18 +22,18 @@ import java.io.StringWriter;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes on stores that are sealed, half restored or standbys. */
+@Tag("long")
 class StoreRoleIT {
-    private static final Duration WAIT_MAX = Duration.ofSeconds(90);
     private static final Pattern READ_ONLY = Pattern.compile("read-only at (\\S+), management (http://[\\d.:]+)");
     private static final Pattern STANDBY_AGE = Pattern.compile("\nparvi_standby_age_seconds (\\S+)");
     private static final String UNFINISHED = "The store has an unfinished copy of shop.parvi";
@@ -204,7 +205,7 @@ class StoreRoleIT {
     }
 
     private static void awaitOutput(ChildJvm jvm, String text) {
-        await().atMost(RunningNode.START_MAX)
+        await().atMost(WAIT_MAX)
                 .failFast(jvm::requireAlive)
                 .until(() -> jvm.out().contains(text));
     }

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,9 +21,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class TlsNodesIT {
     private static final Duration START_MAX = Duration.ofMinutes(2);
     private static final Pattern NODE = Pattern.compile("node . .*  (https://\\S+)  management (https://\\S+)");
@@ -48,7 +51,7 @@ class TlsNodesIT {
                 "--set=parvi.http.tls.folder=" + node,
                 "--set=parvi.node.tls.folder=" + node,
                 "--set=parvi.node.management.tls.folder=" + node)) {
-            await().atMost(START_MAX)
+            await().atMost(WAIT_MAX)
                     .failFast(cluster::requireAlive)
                     .until(() -> cluster.outLines().size() == 2);
 
@@ -74,7 +77,7 @@ class TlsNodesIT {
                     .isZero();
             var check = List.of(
                     "check", "--node=" + nodes.get(1).group(2), "--certificates=" + certificates.resolve("alice"));
-            await().atMost(START_MAX)
+            await().atMost(WAIT_MAX)
                     .until(() -> exitCode(
                                     check,
                                     "--nodes=2",
@@ -82,7 +85,7 @@ class TlsNodesIT {
                             == 0);
             assertThat(exitCode(check, "--nodes=3")).isEqualTo(3);
             assertThat(exitCode(check, "--clients=" + nodes.get(0).group(2))).isEqualTo(3);
-            await().atMost(START_MAX)
+            await().atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(send(nodes.get(0).group(2) + "/metrics", ""))
                             .contains("parvi_certificate_expiry_timestamp_seconds{file=\"" + node.resolve("tls.crt")));
         }

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -215,7 +216,7 @@ public final class UserCodeTest {
             CALLS.clear();
             var answer = RunningNode.ask("POST", node.clientUrl() + "/counter/a/add", "{\"amount\": 9}");
             assertThat(answer.body()).contains("\"count\":\"5\"");
-            await().atMost(RunningNode.START_MAX).until(() -> CALLS.contains("charging"));
+            await().atMost(WAIT_MAX).until(() -> CALLS.contains("charging"));
         }
         assertThat(CALLS).containsExactly("charging", "charged", "payments closed", "limit 5 closed");
     }

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.project;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,7 +26,7 @@ class ProjectClassLoaderTest {
 
         Objects.requireNonNull(replaced.get()).deregisterDrivers();
 
-        await().until(() -> {
+        await().atMost(WAIT_MAX).until(() -> {
             System.gc();
             return replaced.refersTo(null);
         });

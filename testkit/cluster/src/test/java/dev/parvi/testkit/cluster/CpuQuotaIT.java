@@ -1,5 +1,6 @@
 package dev.parvi.testkit.cluster;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a process with full CPU load in a control group. */
 final class CpuQuotaIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern THROTTLED = Pattern.compile("nr_throttled (\\d+)");
     private static final String MINE = "parvi-" + ProcessHandle.current().pid() + '-';
 
@@ -41,7 +40,7 @@ final class CpuQuotaIT {
     void a_cpu_quota_slows_a_process_until_it_is_removed() throws IOException {
         quota.limit("A", busyProcess.pid(), 0.05);
         var group = groups(MINE).get(0);
-        await().atMost(TIMEOUT).until(() -> throttled(group) > 3);
+        await().atMost(WAIT_MAX).until(() -> throttled(group) > 3);
         assertThat(Files.readString(Path.of("/proc", "" + busyProcess.pid(), "cgroup")))
                 .contains(group.getFileName().toString());
         quota.lift("A");

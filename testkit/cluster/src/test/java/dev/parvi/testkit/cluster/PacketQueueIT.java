@@ -1,5 +1,6 @@
 package dev.parvi.testkit.cluster;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -103,7 +104,7 @@ final class PacketQueueIT {
             for (var n = 0; n < DATAGRAMS; n++) send(from, to, n);
             assertThat(arrives(to)).isFalse();
             // A modified bit in the port or the length is not counted as a checksum error.
-            await().atMost(TIMEOUT).until(() -> counter("Udp:", "InCsumErrors") > before + DATAGRAMS / 2);
+            await().atMost(WAIT_MAX).until(() -> counter("Udp:", "InCsumErrors") > before + DATAGRAMS / 2);
             network.heal();
             to.setSoTimeout((int) TIMEOUT.toMillis());
             send(from, to, 1);
@@ -124,7 +125,7 @@ final class PacketQueueIT {
             client.connect(server.getLocalSocketAddress(), (int) TIMEOUT.toMillis());
             try (var accepted = server.accept()) {
                 accepted.setSoTimeout((int) TIMEOUT.toMillis());
-                await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(() -> {
+                await().atMost(WAIT_MAX).pollDelay(Duration.ZERO).until(() -> {
                     passesUnharmed(client, accepted);
                     return counter("Tcp:", "InCsumErrors") > errors && counter("Tcp:", "RetransSegs") > again;
                 });
@@ -158,7 +159,7 @@ final class PacketQueueIT {
             queue.treat(
                     rule.addresses(), treatment -> treatment.delaying(Duration.ofSeconds(10), Duration.ofSeconds(10)));
             for (var n = 0; n < DATAGRAMS; n++) send(from, to, n);
-            await().atMost(TIMEOUT).until(() -> queue.held() == DATAGRAMS);
+            await().atMost(WAIT_MAX).until(() -> queue.held() == DATAGRAMS);
             queue.clear();
             assertThat(queue.held()).isZero();
             assertThat(receive(to, DATAGRAMS)).isEqualTo(numbers());
@@ -175,7 +176,7 @@ final class PacketQueueIT {
             queue.treat(
                     rule.addresses(), treatment -> treatment.delaying(Duration.ofSeconds(10), Duration.ofSeconds(10)));
             for (var n = 0; n < DATAGRAMS; n++) send(from, to, n);
-            await().atMost(TIMEOUT).until(() -> queue.dropped() == DATAGRAMS - 10);
+            await().atMost(WAIT_MAX).until(() -> queue.dropped() == DATAGRAMS - 10);
             rule.remove();
         }
     }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -80,6 +81,7 @@ class DrillOptionsTest {
     }
 
     @Test
+    @Tag("ci")
     void a_server_of_the_drill_needs_no_id_prefix() {
         var plan = plan("--type", "gadget", "--store", "cassandra");
         assertThat(plan.server()).isEqualTo(TestStore.CASSANDRA);

@@ -1,9 +1,10 @@
 package dev.parvi.servers.postgres;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -18,7 +19,6 @@ final class PostgresPrograms {
     private static final String PROPERTY = "parvi.postgres.lib";
 
     private static final String SYSTEM_USER = "postgres";
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path folder;
 
@@ -82,8 +82,8 @@ final class PostgresPrograms {
     /** Returns the exit code. Throws an exception if the process takes too long. */
     static int ended(Process process) {
         try {
-            if (process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) return process.exitValue();
-            throw new PostgresServerFailure("process " + process.pid() + " has not ended within " + TIMEOUT);
+            if (process.waitFor(WAIT_MAX.toSeconds(), TimeUnit.SECONDS)) return process.exitValue();
+            throw new PostgresServerFailure("process " + process.pid() + " has not ended within " + WAIT_MAX);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new PostgresServerFailure("interrupted while a process ended", interrupted);

@@ -1,5 +1,7 @@
 package dev.parvi.servers.postgres;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -7,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +30,6 @@ public final class PostgresServer implements AutoCloseable {
 
     private static final String HOST = "127.0.0.1";
     private static final String DATABASE = "postgres";
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Below the range for outgoing connections, because the port must still be free when the server restarts. */
     private static final int PORT_MIN = 18_000;
@@ -213,7 +213,7 @@ public final class PostgresServer implements AutoCloseable {
         if (isAlive()) throw new PostgresServerFailure(this + " is already running");
         var arguments = new ArrayList<>(List.of("-D", data(), "-p", "" + port, "-k", folder.toString(), "-h", HOST));
         arguments.addAll(List.of(options));
-        var end = System.nanoTime() + TIMEOUT.toNanos();
+        var end = System.nanoTime() + WAIT_MAX.toNanos();
         while (true) {
             var logOffset = logged().length();
             process = begun("postgres", arguments);
@@ -233,7 +233,7 @@ public final class PostgresServer implements AutoCloseable {
 
     private void pauseUntil(long end) {
         if (System.nanoTime() > end)
-            throw new PostgresServerFailure(this + " does not accept connections within " + TIMEOUT + ": " + logged());
+            throw new PostgresServerFailure(this + " does not accept connections within " + WAIT_MAX + ": " + logged());
         try {
             Thread.sleep(50);
         } catch (InterruptedException interrupted) {

@@ -1,5 +1,6 @@
 package dev.parvi.servers.postgres;
 
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -120,7 +121,7 @@ class PostgresServerIT {
             assertThat(folder).isNotEmptyDirectory();
             starter.destroyForcibly();
             // In a container whose first process does not reap, the server stays as a zombie, which has no command.
-            await().atMost(TIMEOUT).until(() -> server.info().command().isEmpty() && !Files.exists(folder));
+            await().atMost(WAIT_MAX).until(() -> server.info().command().isEmpty() && !Files.exists(folder));
         }
     }
 

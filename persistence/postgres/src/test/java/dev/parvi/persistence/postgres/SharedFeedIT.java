@@ -3,6 +3,7 @@ package dev.parvi.persistence.postgres;
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.failureOf;
 import static dev.parvi.persistence.StoreClient.get;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,7 +19,6 @@ import dev.parvi.persistence.StoreClient;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,8 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests readers of one type at the end of the feed. */
-final class SharedFeedTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+final class SharedFeedIT {
     private static final String TYPE = "account/";
 
     /** A separate server, because transactions of other tests would interfere. */
@@ -90,7 +89,7 @@ final class SharedFeedTest {
 
     /** A session reports its numbers at the latest when it ends. */
     private long examinedRows() throws SQLException {
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .until(() -> ask("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'parvi'") == 0);
         return ask("SELECT idx_tup_read FROM pg_stat_user_indexes WHERE indexrelname = 'event_feed'");
     }
@@ -118,7 +117,7 @@ final class SharedFeedTest {
     }
 
     private void awaitWaiting(int sessions) {
-        await().atMost(TIMEOUT)
+        await().atMost(WAIT_MAX)
                 .until(() -> ask("SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'") == sessions);
     }
 
@@ -128,7 +127,7 @@ final class SharedFeedTest {
         try (var slow = open()) {
             insert(slow, TYPE + "slow");
             client.append(TYPE + "fast", 0, "w", "one");
-            await().until(() -> reader.next().delayMillis() > 300);
+            await().atMost(WAIT_MAX).until(() -> reader.next().delayMillis() > 300);
             assertThat(reader.events()).isZero();
             slow.commit();
         }

@@ -3,6 +3,7 @@ package dev.parvi.persistence.postgres;
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.failureOf;
 import static dev.parvi.persistence.StoreClient.get;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the feed with overlapping transactions, foreign transactions and restored dumps. */
-final class PostgresFeedTest {
+final class PostgresFeedIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     @TempDir
@@ -150,7 +151,7 @@ final class PostgresFeedTest {
 
     private void awaitWriterThatWaits() {
         Awaitility.await()
-                .atMost(TIMEOUT)
+                .atMost(WAIT_MAX)
                 .until(() -> ask("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'parvi'"
                                 + " AND wait_event_type = 'Lock'")
                         .equals("1"));

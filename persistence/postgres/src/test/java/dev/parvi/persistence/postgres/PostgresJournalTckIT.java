@@ -3,8 +3,8 @@ package dev.parvi.persistence.postgres;
 import dev.parvi.persistence.pekko.JournalTck;
 
 /** Runs Pekko's specification of journals on PostgreSQL. */
-public final class PostgresJournalTckTest extends JournalTck {
-    public PostgresJournalTckTest() {
+public final class PostgresJournalTckIT extends JournalTck {
+    public PostgresJournalTckIT() {
         super(PostgresTck.fresh());
     }
 }

@@ -3,6 +3,7 @@ package dev.parvi.persistence.postgres;
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.failureOf;
 import static dev.parvi.persistence.StoreClient.get;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,7 +24,6 @@ import dev.parvi.persistence.UnusableStore;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-final class PostgresStoreTest extends SqlStoreConformance {
+final class PostgresStoreIT extends SqlStoreConformance {
     private final PostgresServer server = Stores.shared();
 
     @Override
@@ -258,7 +258,7 @@ final class PostgresStoreTest extends SqlStoreConformance {
                 var statement = connection.createStatement()) {
             for (var n = 0; n < 20; n++) new StoreClient(store).append("e" + n % 3, n / 3, "w", "" + n);
             // Any other transaction, such as that of a vacuum, delays the events that were stored after it.
-            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            await().atMost(WAIT_MAX).untilAsserted(() -> {
                 var order = new ArrayList<String>();
                 try (var rows = statement.executeQuery("SELECT record FROM ordered.event"
                         + " WHERE xact < pg_snapshot_xmin(pg_current_snapshot()) ORDER BY xact, position")) {
@@ -308,7 +308,7 @@ final class PostgresStoreTest extends SqlStoreConformance {
         assertThatThrownBy(() -> EventStore.open(unusable.withFallback(config))).isInstanceOf(UnusableStore.class);
         assertThat(connectionsOf("leaver")).isPositive();
         store.close();
-        await().atMost(Duration.ofSeconds(60)).until(() -> connectionsOf("leaver") == 0);
+        await().atMost(WAIT_MAX).until(() -> connectionsOf("leaver") == 0);
     }
 
     /** Uses a separate user, whose connections can be distinguished from those of other tests. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that the conformance suite fails without fencing, and in the right tests. */
-final class PostgresProofTest {
+final class PostgresProofIT {
     private static final String[] NEED_THE_FENCE = {
         "a_stale_writer_is_fenced_and_stores_nothing",
         "of_two_interleaved_writers_exactly_one_stores_each_revision",

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the errors at the start of a node, and the creation of the tables. */
-final class PostgresOpeningTest {
+final class PostgresOpeningIT {
     private final PostgresServer server = Stores.shared();
 
     @TempDir

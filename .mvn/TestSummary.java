@@ -1,0 +1,141 @@
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.w3c.dom.Element;
+
+/**
+ * Ends a run of {@code ./mvnw}: names each test that failed or was skipped, its log, and the command that repeats it alone. Reads the paths
+ * of Surefire's reports from the standard input; the arguments are those of Maven. Exits with 1 if a test failed, or was skipped although
+ * it was named or the environment variable {@code CI} is set.
+ */
+final class TestSummary {
+    private static final int REASON_LENGTH_MAX = 300;
+
+    private TestSummary() {}
+
+    public static void main(String[] mavenArguments) throws Exception {
+        var paths = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
+        var tests = new ArrayList<Result>();
+        for (var path : paths.lines().toList()) tests.addAll(read(Path.of(path).normalize()));
+        var failed = tests.stream().filter(Result::hasFailed).toList();
+        var skipped = tests.stream().filter(Result::isSkipped).toList();
+        var options = Stream.of(mavenArguments)
+                .filter(argument -> argument.startsWith("-Dparvi."))
+                .map(argument -> " " + quoted(argument))
+                .collect(Collectors.joining());
+        var tools = System.getenv("CI_TOOLS") == null ? "" : "source .ci/install && ";
+
+        var passed = tests.size() - failed.size() - skipped.size();
+        System.out.printf("%n%d passed, %d failed, %d skipped%n", passed, failed.size(), skipped.size());
+        if (failed.isEmpty()) System.out.println("Slowest: " + slowest(tests));
+        for (var test : skipped) System.out.printf("%nSKIPPED %s%n  %s%n", test.title(), test.reason());
+        for (var test : failed)
+            System.out.printf(
+                    "%nFAILED %s%n  %s%n  log:    %s%n  output: %s%n  repeat: %s%n",
+                    test.title(), test.reason(), test.log(), test.output(), tools + test.command() + options);
+        var isNamed = Stream.of(mavenArguments).anyMatch(argument -> argument.matches("-D(it\\.)?test=.*"));
+        var refusesSkips = (isNamed || System.getenv("CI") != null) && !skipped.isEmpty();
+        if (refusesSkips) System.out.printf("%nNo test may be skipped if tests are named or CI is set.%n");
+        System.exit(failed.isEmpty() && !refusesSkips ? 0 : 1);
+    }
+
+    private static List<Result> read(Path report) throws Exception {
+        var document = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(report.toFile());
+        var cases = document.getElementsByTagName("testcase");
+        if (cases.getLength() == 0) {
+            // Surefire reports nothing of a class that skips itself before its first test.
+            var whole = document.createElement("testcase");
+            whole.appendChild(document.createElement("skipped"))
+                    .setTextContent("An assumption of the class has failed.");
+            return List.of(new Result(report, whole));
+        }
+        return IntStream.range(0, cases.getLength())
+                .mapToObj(n -> new Result(report, (Element) cases.item(n)))
+                .toList();
+    }
+
+    private static String slowest(List<Result> tests) {
+        var byClass = Collectors.groupingBy(Result::simpleName, Collectors.summingDouble(Result::seconds));
+        return tests.stream().collect(byClass).entrySet().stream()
+                .sorted(Comparator.comparing(entry -> -entry.getValue()))
+                .limit(5)
+                .map(entry -> entry.getKey() + " " + Math.round(entry.getValue()) + " s")
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Quotes a word for the shell, if it needs that. */
+    private static String quoted(String word) {
+        return word.matches("[\\w.,/=#-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    /** @param report {@code MODULE/target/PLUGIN-reports/TEST-CLASS.xml} */
+    private record Result(Path report, Element test) {
+        boolean hasFailed() {
+            return child("failure").or(() -> child("error")).isPresent();
+        }
+
+        boolean isSkipped() {
+            return child("skipped").isPresent();
+        }
+
+        double seconds() {
+            return Double.parseDouble("0" + test.getAttribute("time").replace(",", ""));
+        }
+
+        /** The class that was run, which may have inherited the test or have it in a nested class. */
+        String className() {
+            return report.getFileName().toString().replaceAll("^TEST-|\\.xml$", "");
+        }
+
+        String simpleName() {
+            return className().replaceFirst(".*\\.", "");
+        }
+
+        String title() {
+            return (simpleName() + " " + test.getAttribute("name")).strip();
+        }
+
+        String reason() {
+            var cause = child("failure").or(() -> child("error")).or(() -> child("skipped"));
+            var text = cause.map(Result::message).orElse("").strip().replaceAll("[\\s\\p{Cntrl}]+", " ");
+            return text.length() > REASON_LENGTH_MAX ? text.substring(0, REASON_LENGTH_MAX) + " ..." : text;
+        }
+
+        Path log() {
+            return report.resolveSibling(className() + ".txt");
+        }
+
+        /** What a test prints may be in the file of another class that ran at the same time. */
+        String output() {
+            return report.getParent() + "/*-output.txt";
+        }
+
+        /** Names the whole class if its preparation failed, or if its tests are not methods. */
+        String command() {
+            var module = report.subpath(0, report.getNameCount() - 3);
+            var isUnit = report.getParent().endsWith("surefire-reports");
+            var method = test.getAttribute("name").replaceFirst("[(\\[].*", "");
+            var isMethod = method.matches("[a-z0-9]+(_\\w+)+")
+                    && test.getAttribute("classname").equals(className());
+            var name = className() + (isMethod ? "#" + method : "");
+            return "./mvnw verify -am -pl " + module + " " + quoted((isUnit ? "-Dtest=" : "-Dit.test=") + name);
+        }
+
+        private Optional<Element> child(String name) {
+            return Optional.ofNullable((Element) test.getElementsByTagName(name).item(0));
+        }
+
+        private static String message(Element cause) {
+            return cause.hasAttribute("message") ? cause.getAttribute("message") : cause.getTextContent();
+        }
+    }
+}

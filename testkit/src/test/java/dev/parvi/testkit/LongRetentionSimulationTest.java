@@ -1,0 +1,11 @@
+package dev.parvi.testkit;
+
+import org.junit.jupiter.api.Tag;
+
+@Tag("long")
+final class LongRetentionSimulationTest extends RetentionSimulationTest {
+    @Override
+    int seeds() {
+        return 600;
+    }
+}
