@@ -86,7 +86,13 @@
                 <condition property="built.commit" value="${git.commit}" else="${archived.commit}">
                   <equals arg1="${git.exit}" arg2="0"/>
                 </condition>
-                <echo file="${project.build.outputDirectory}/dev/parvi/runtime/commit.txt" message="${built.commit}"/>
+                <!-- A new date would rebuild the jar and all modules that depend on it. -->
+                <concat destfile="${project.build.directory}/commit.txt">${built.commit}</concat>
+                <copy todir="${project.build.outputDirectory}/dev/parvi/runtime" overwrite="true">
+                  <fileset file="${project.build.directory}/commit.txt">
+                    <different targetdir="${project.build.outputDirectory}/dev/parvi/runtime"/>
+                  </fileset>
+                </copy>
               </target>
             </configuration>
           </execution>

@@ -15,28 +15,7 @@
 
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-command</artifactId></dependency>
-    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-kafka</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence-s3</artifactId></dependency>
-    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-drill</artifactId></dependency>
-    <dependency>
-      <groupId>dev.parvi</groupId>
-      <artifactId>parvi-samples</artifactId>
-      <!-- Libraries of this scope go to samples/lib instead of lib, except those that the samples share with the node. -->
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion><groupId>dev.parvi</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>build.buf</groupId><artifactId>protovalidate</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Not for the command, but for the projects of users. -->
-    <dependency>
-      <groupId>dev.parvi</groupId><artifactId>parvi-client</artifactId><scope>provided</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.parvi</groupId><artifactId>parvi-parent</artifactId><version>${project.version}</version><type>pom</type><scope>provided</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
   </dependencies>
 
   <build>
@@ -49,23 +28,6 @@
             <id>old-libraries</id>
             <phase>prepare-package</phase>
             <goals><goal>clean</goal></goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>bill-of-materials</id>
-            <phase>prepare-package</phase>
-            <goals><goal>makeBom</goal></goals>
-            <configuration>
-              <outputFormat>json</outputFormat>
-              <includeProvidedScope>true</includeProvidedScope>
-              <includeTestScope>false</includeTestScope>
-              <includeLicenseText>true</includeLicenseText>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -97,10 +59,47 @@
     </plugins>
   </build>
 
+  <!-- ./parvi sets parvi.command-only, and activates the profiles of the parts that its command needs. Each has a folder of that name. -->
   <profiles>
     <profile>
-      <!-- Installations and archives bring the starter for the projects of users. The command does not need it. -->
-      <id>starter</id>
+      <id>samples</id>
+      <activation>
+        <property><name>!parvi.command-only</name></property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.parvi</groupId>
+          <artifactId>parvi-samples</artifactId>
+          <!-- Libraries of this scope go to samples/lib instead of lib, except those that the samples share with the node. -->
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion><groupId>dev.parvi</groupId><artifactId>*</artifactId></exclusion>
+            <exclusion><groupId>build.buf</groupId><artifactId>protovalidate</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>connector-kafka</id>
+      <activation>
+        <property><name>!parvi.command-only</name></property>
+      </activation>
+      <dependencies>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-kafka</artifactId></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>drill</id>
+      <activation>
+        <property><name>!parvi.command-only</name></property>
+      </activation>
+      <dependencies>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-drill</artifactId></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- What installations, archives and bundles bring for the projects of users. -->
+      <id>projects</id>
       <activation>
         <property><name>!parvi.command-only</name></property>
       </activation>
@@ -109,7 +108,36 @@
           <groupId>dev.parvi</groupId><artifactId>parvi-spring-boot-starter</artifactId><scope>provided</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
+        <dependency>
+          <groupId>dev.parvi</groupId><artifactId>parvi-client</artifactId><scope>provided</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.parvi</groupId><artifactId>parvi-parent</artifactId><version>${project.version}</version><type>pom</type><scope>provided</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>bill-of-materials</id>
+                <phase>prepare-package</phase>
+                <goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>true</includeProvidedScope>
+                  <includeTestScope>false</includeTestScope>
+                  <includeLicenseText>true</includeLicenseText>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>archive</id>

@@ -32,6 +32,10 @@ start() {
   main=dev.parvi.runtime.command.Parvi
   class_path=$(printf '%s:' "$home"/lib/*.jar)
   if [ "${1:-}" = drill ]; then
+    if [ ! -d "$home/drill" ]; then
+      say "A bundle has no drill: run it with the installed command."
+      exit 2
+    fi
     shift
     main=dev.parvi.testkit.drill.DrillCommand
     class_path=$class_path$(printf '%s:' "$home"/drill/*.jar)

@@ -1,0 +1,138 @@
+package dev.parvi.docs;
+
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code ./parvi} and {@code ./mvnw} in a copy of the sources in which nothing is built. */
+@Tag("long")
+class CheckoutIT {
+    private static final Repository REPOSITORY = Repository.ofThisBuild();
+
+    @TempDir
+    Path folder = Path.of("");
+
+    @BeforeEach
+    void copy() throws IOException {
+        for (var file : REPOSITORY.files()) {
+            var copy = checkout().resolve(file.path());
+            Files.createDirectories(Objects.requireNonNull(copy.getParent()));
+            Files.copy(REPOSITORY.root().resolve(file.path()), copy, COPY_ATTRIBUTES, NOFOLLOW_LINKS);
+        }
+    }
+
+    @Test
+    void each_command_builds_only_what_it_needs_and_what_has_changed() throws IOException {
+        assertThat(succeeds("./parvi --help"))
+                .contains("] command", "Usage: parvi")
+                .doesNotContain("] samples", "] kafka", "] testkit/drill", "preparing a faster start");
+        var lib = checkout().resolve("runtime/distribution/target/distribution/parvi-0.1.0-SNAPSHOT/lib");
+        var node = lib.resolve("parvi-runtime-0.1.0-SNAPSHOT.jar");
+        var built = Files.getLastModifiedTime(node);
+
+        assertThat(succeeds("./parvi openapi"))
+                .contains("] samples", "/account/{id}")
+                .doesNotContain("] kafka", "] testkit/drill");
+        assertThat(succeeds("./parvi drill --help")).contains("] testkit/drill", "--minutes");
+        assertThat(succeeds("./parvi install --to ../installed")).contains("] kafka", "] spring");
+        assertThat(Files.getLastModifiedTime(node)).as("the jar is reused").isEqualTo(built);
+        assertThat(succeeds("../installed/bin/parvi drill --help")).contains("--minutes");
+        assertThat(succeeds("./parvi openapi")).doesNotContain("parvi: building");
+
+        var source = checkout().resolve("runtime/command/src/main/java/dev/parvi/runtime/command/BundleCommand.java");
+        Files.writeString(source, Files.readString(source).replace("Copies Parvi", "Clones Parvi"));
+        assertThat(succeeds("./parvi --help")).contains("Clones Parvi");
+    }
+
+    @Test
+    void a_failed_run_names_each_test_with_its_log_and_a_command_that_repeats_it() throws IOException {
+        write("BrokenTest", "@Test void it_fails() { fail(\"the first reason\"); } @Test void it_passes() {}");
+        write("BrokenIT", "@Tag(\"long\") @Test void it_fails() { fail(\"the second reason\"); }");
+
+        var unit = fails("./mvnw test -am -pl telemetry -Dtest=BrokenTest");
+        assertThat(unit).contains("1 passed, 1 failed", "FAILED BrokenTest it_fails\n  the first reason");
+        assertThat(checkout().resolve(found("log: +(\\S+)", unit))).content().contains("BrokenTest.java:");
+        assertThat(fails(found("repeat: (.*)", unit))).contains("0 passed, 1 failed", "the first reason");
+
+        var ignored = fails("./mvnw verify -am -pl telemetry -Dtier=long -Dmaven.test.failure.ignore");
+        assertThat(ignored).contains("BUILD SUCCESS", "FAILED BrokenIT it_fails");
+        assertThat(fails(found("repeat: (.*)", ignored))).contains("0 passed, 1 failed", "the second reason");
+    }
+
+    @Test
+    void a_run_fails_if_its_test_is_missing_crashes_or_is_skipped_in_continuous_integration() throws IOException {
+        write("IdleIT", "@Tag(\"long\") @Disabled(\"needs a tool\") @Test void it_is_skipped() {}");
+        write(
+                "LazyIT",
+                "@BeforeAll static void skip() { Assumptions.abort(); } @Tag(\"long\") @Test void it_runs() {}");
+        write("CrashingIT", "@Test void it_crashes() { Runtime.getRuntime().halt(3); }");
+        var run = "./mvnw verify -am -pl telemetry ";
+
+        assertThat(fails(run + "-Dtest=MisspeltTest")).contains("no test matches -Dtest=MisspeltTest");
+        assertThat(succeeds(run + "-Dtier=long"))
+                .contains("SKIPPED IdleIT it_is_skipped\n  needs a tool", "SKIPPED LazyIT");
+        assertThat(fails("CI=true " + run + "-Dtier=long")).contains("No test may be skipped");
+        assertThat(fails(run + "-Dtest=BackgroundTaskTest -Dit.test=CrashingIT -Dmaven.test.failure.ignore"))
+                .contains("a JVM of tests has crashed");
+    }
+
+    private void write(String name, String tests) throws IOException {
+        Files.writeString(
+                checkout().resolve("telemetry/src/test/java/" + name + ".java"),
+                "import static org.junit.jupiter.api.Assertions.fail; import org.junit.jupiter.api.*; class %s { %s }"
+                        .formatted(name, tests));
+    }
+
+    private static String found(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+    }
+
+    private String succeeds(String command) {
+        var result = run(command);
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return result.output();
+    }
+
+    private String fails(String command) {
+        var result = run(command);
+        assertThat(result.exitCode()).as(result.output()).isOne();
+        return result.output();
+    }
+
+    /** Installed artifacts go to a repository of this test. */
+    private Shell.Result run(String command) {
+        var maven = "MAVEN_ARGS=--batch-mode -Dmaven.repo.local=" + folder.resolve("artifacts")
+                + " -Dmaven.repo.local.tail=" + System.getProperty("localRepository", "");
+        return Shell.run(
+                checkout(),
+                Duration.ofSeconds(TEST_SECONDS_MAX),
+                "env",
+                "-uCI",
+                "-uCI_TOOLS",
+                maven,
+                "bash",
+                "-c",
+                command);
+    }
+
+    private Path checkout() {
+        return folder.resolve("checkout");
+    }
+}
