@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,11 +46,17 @@ final class ShopIT {
                         assertThat(shop.get("/items?below=1000000").body()).contains(suppliers.levels()));
     }
 
-    /** First the web server stops, then the node, and then the data source. */
+    /**
+     * First the web server stops, then the node, and then the data source. All requests begin before the stop, because Tomcat itself refuses
+     * one with 400 if it pauses while it reads the first line.
+     */
     private void stopsInOrderUnderLoad(ShopProcess shop) throws Exception {
-        var load = suppliers.load(shop);
-        assertThat(shop.terminate()).isTrue();
+        var stopping = new CompletableFuture<Void>();
+        var load = suppliers.begin(shop, stopping);
+        shop.terminate();
+        stopping.complete(null);
         load.join();
+        assertThat(shop.awaitEnd()).isTrue();
         assertThat(shop.log())
                 .containsSubsequence(
                         "Graceful shutdown complete",

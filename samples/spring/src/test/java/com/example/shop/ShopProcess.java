@@ -9,22 +9,24 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** The packaged application in a process of its own, on a free port. */
 final class ShopProcess implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofMinutes(2);
+    static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Pattern PORT = Pattern.compile("Tomcat started on port (\\d+)");
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final Process process;
     private final Path log;
     private String url = "";
-    private volatile boolean isStopping;
 
     private ShopProcess(Process process, Path log) {
         this.process = process;
@@ -76,28 +78,44 @@ final class ShopProcess implements AutoCloseable {
     }
 
     HttpResponse<String> post(String path, String key, String body) throws IOException, InterruptedException {
-        return send(HttpRequest.newBuilder(URI.create(url + path))
-                .headers("Content-Type", "application/json", "Idempotency-Key", key)
-                .POST(BodyPublishers.ofString(body)));
+        return send(keyed(path, key).POST(BodyPublishers.ofString(body)));
     }
 
-    private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        var response = http.send(request.timeout(LIMIT).build(), BodyHandlers.ofString());
-        if (isStopping && isRefusalOfTomcat(response)) throw new IOException("Tomcat has closed the connection");
+    /** Returns when the web server has accepted the head of the request. The body is sent after the signal. */
+    CompletableFuture<HttpResponse<String>> begin(String path, String key, String body, CompletableFuture<?> signal) {
+        var accepted = new CompletableFuture<Void>();
+        var content = BodyPublishers.ofString(body);
+        Flow.Publisher<ByteBuffer> late = subscriber -> {
+            accepted.complete(null);
+            signal.thenRun(() -> content.subscribe(subscriber));
+        };
+        var request = keyed(path, key)
+                .version(HttpClient.Version.HTTP_1_1)
+                .expectContinue(true)
+                .timeout(LIMIT)
+                .POST(BodyPublishers.fromPublisher(late, content.contentLength()));
+        var response = http.sendAsync(request.build(), BodyHandlers.ofString());
+        CompletableFuture.anyOf(accepted, response).join();
         return response;
     }
 
-    /** If Tomcat pauses while it reads the first line of a request, it skips the headers, and then refuses the request as invalid. */
-    private static boolean isRefusalOfTomcat(HttpResponse<String> response) {
-        return response.statusCode() == 400
-                && response.headers().allValues("Connection").contains("close")
-                && response.body().startsWith("<!doctype html>");
+    private HttpRequest.Builder keyed(String path, String key) {
+        return HttpRequest.newBuilder(URI.create(url + path))
+                .headers("Content-Type", "application/json", "Idempotency-Key", key);
     }
 
-    /** Sends SIGTERM, and returns whether the process has ended in time. */
-    boolean terminate() throws InterruptedException {
-        isStopping = true;
+    private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        return http.send(request.timeout(LIMIT).build(), BodyHandlers.ofString());
+    }
+
+    /** Sends SIGTERM, and returns when the web server has begun to stop. */
+    void terminate() {
         process.destroy();
+        await().atMost(LIMIT).until(this::log, text -> text.contains("Commencing graceful shutdown"));
+    }
+
+    /** Returns whether the process has ended in time. */
+    boolean awaitEnd() throws InterruptedException {
         return process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 

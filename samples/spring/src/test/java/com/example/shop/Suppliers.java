@@ -3,14 +3,17 @@ package com.example.shop;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.stream.IntStream;
 
 /** Clients that each deliver single pieces of their own item. A delivery without an answer is repeated with its key. */
 final class Suppliers {
     static final int COUNT = 8;
+    private static final String ONE = "{\"quantity\": 1}";
 
     private final AtomicIntegerArray acknowledged = new AtomicIntegerArray(COUNT);
 
@@ -38,8 +41,27 @@ final class Suppliers {
 
     /** The reply shows whether a delivery was lost or counted twice. */
     void deliver(ShopProcess shop, int supplier) throws IOException, InterruptedException {
+        acknowledge(supplier, shop.post(path(supplier), nextKey(supplier), ONE));
+    }
+
+    /** Returns when a delivery of each supplier is under way. The result completes after the signal, and fails unless all are counted. */
+    CompletableFuture<Void> begin(ShopProcess shop, CompletableFuture<?> signal) {
+        return CompletableFuture.allOf(IntStream.range(0, COUNT)
+                .mapToObj(supplier -> shop.begin(path(supplier), nextKey(supplier), ONE, signal)
+                        .thenAccept(response -> acknowledge(supplier, response)))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private static String path(int supplier) {
+        return "/items/item-" + supplier + "/deliveries";
+    }
+
+    private String nextKey(int supplier) {
+        return "d" + (acknowledged(supplier) + 1);
+    }
+
+    private void acknowledge(int supplier, HttpResponse<String> response) {
         var number = acknowledged(supplier) + 1;
-        var response = shop.post("/items/item-" + supplier + "/deliveries", "d" + number, "{\"quantity\": 1}");
         if (!response.body().equals("{\"quantity\":\"" + number + "\"}"))
             throw new AssertionError("delivery " + number + " got " + response.statusCode() + " " + response.body());
         acknowledged.set(supplier, number);
