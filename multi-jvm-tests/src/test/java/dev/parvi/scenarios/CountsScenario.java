@@ -64,7 +64,7 @@ final class CountsScenario {
     /** Shards are rebalanced every ten seconds. */
     private static final Duration UNTIL_BALANCED = Duration.ofSeconds(11);
 
-    private final PostgresServer server = PostgresServer.startNew("-c", "shared_preload_libraries=pg_stat_statements");
+    private final PostgresServer server = PostgresServer.startNew();
     private final Connection statistics = server.connect();
     private final Map<String, String> settings = Map.of(
             "parvi.persistence.store",
@@ -99,6 +99,8 @@ final class CountsScenario {
             forEachId(api(cluster, 0)::status);
             api(cluster, 0).deposit("template", 10);
             fill();
+            server.execute("ALTER SYSTEM SET log_statement = 'all'");
+            server.execute("SELECT pg_reload_conf()");
             new NodeApi(cluster::url, cluster.node("A")::managementUrl).awaitIdleConsumers();
             Thread.sleep(UNTIL_QUIET.toMillis());
             var begin = count();
@@ -111,7 +113,9 @@ final class CountsScenario {
             IntConsumer deposit = n -> api(cluster, n).deposit("filled-" + (long) n * ENTITIES / COMMANDS, 10);
             var cold = measure(idle, COMMANDS, deposit, () -> {});
             print("command to a stored entity: %s", cold.each(COMMANDS));
+            var beforeWarm = count();
             var warm = measure(idle, COMMANDS, deposit, () -> {});
+            var withBackground = count().minus(beforeWarm);
             print("command to an entity in memory: %s", warm.each(COMMANDS));
 
             for (var n = 0; n < TRANSFERS; n++) api(cluster, n).deposit("from-" + n, 10);
@@ -126,8 +130,12 @@ final class CountsScenario {
             // A node also asks for the location of a shard, once.
             assertThat(cold.sent() / COMMANDS).isBetween(0.5, 4.5);
             assertThat(warm.sent() / COMMANDS).isBetween(0.5, 2.5);
-            assertThat(cold.statements / COMMANDS).isBetween(4.0, 10.0);
-            assertThat(warm.statements / COMMANDS).isBetween(1.0, 3.0);
+            assertThat(cold.executed() / COMMANDS).isBetween(4.0, 10.0);
+            assertThat(warm.executed() / COMMANDS).isBetween(1.0, 3.0);
+            // Commands add none of the statements that are left out. With more nodes, their rate varies too much to
+            // show that.
+            var added = withBackground.executed() - idle.executed() * withBackground.seconds / idle.seconds;
+            if (NODES <= 3) assertThat(added / COMMANDS).isLessThan(3.0);
 
             join(cluster);
         }
@@ -146,7 +154,6 @@ final class CountsScenario {
     }
 
     private TestCluster start() throws SQLException {
-        server.execute("CREATE EXTENSION pg_stat_statements");
         EventStore.migrate(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load()));
         var arguments = new ArrayList<>(List.of("--set", SentMessages.SETTING));
         settings.forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
@@ -239,12 +246,10 @@ final class CountsScenario {
         return count().minus(begin).without(idle);
     }
 
-    /** The statements do not include the shared query of the feed, whose number depends on time. */
     private Counts count() throws SQLException {
         try (var statement = statistics.createStatement();
                 var row = statement.executeQuery("SELECT"
                         + " (SELECT xact_commit FROM pg_stat_database WHERE datname = current_database()),"
-                        + " (SELECT sum(calls) FROM pg_stat_statements WHERE query !~ '::text::bigint|^BEGIN|^COMMIT'),"
                         + " (SELECT idx_tup_read FROM pg_stat_user_indexes WHERE indexrelname = 'event_feed'),"
                         + " (SELECT last_value FROM parvi.event_position_seq)")) {
             row.next();
@@ -253,7 +258,7 @@ final class CountsScenario {
                     row.getLong(1),
                     row.getLong(2),
                     row.getLong(3),
-                    row.getLong(4),
+                    LoggedStatements.byKind(server.logged()),
                     SentMessages.byKind());
         }
     }
@@ -267,35 +272,50 @@ final class CountsScenario {
     private record Counts(
             double seconds,
             double transactions,
-            double statements,
             double feedRows,
             double records,
+            Map<String, Long> statements,
             Map<String, Long> messages) {
         Counts minus(Counts earlier) {
-            var added = new TreeMap<String, Long>();
-            messages.forEach((kind, count) -> added.put(kind, count - earlier.messages.getOrDefault(kind, 0L)));
-            added.values().removeIf(count -> count == 0);
             return new Counts(
                     seconds - earlier.seconds,
                     transactions - earlier.transactions,
-                    statements - earlier.statements,
                     feedRows - earlier.feedRows,
                     records - earlier.records,
-                    added);
+                    added(statements, earlier.statements),
+                    added(messages, earlier.messages));
         }
 
-        /** Subtracts the rates of an idle cluster, and leaves out the kinds of messages that it sends, some of them only once a minute. */
+        private static Map<String, Long> added(Map<String, Long> now, Map<String, Long> earlier) {
+            var added = new TreeMap<String, Long>();
+            now.forEach((kind, count) -> added.put(kind, count - earlier.getOrDefault(kind, 0L)));
+            added.values().removeIf(count -> count == 0);
+            return added;
+        }
+
+        /**
+         * Leaves out the kinds of statements and messages that an idle cluster sends, because their rates vary by more than a command adds.
+         * Subtracts its rates from the counts of the server.
+         */
         Counts without(Counts idle) {
             var share = seconds / idle.seconds;
+            var executed = new TreeMap<>(statements);
+            // The lock before an append names no log, and an idle cluster appends only now and then.
+            executed.keySet().removeIf(kind -> idle.statements.containsKey(kind) && !kind.contains("pg_advisory"));
             var added = new TreeMap<>(messages);
+            // Tables for compression are sent only once a minute.
             added.keySet().removeIf(kind -> idle.messages.containsKey(kind) || kind.contains("Compression"));
             return new Counts(
                     seconds,
                     transactions - share * idle.transactions,
-                    statements - share * idle.statements,
                     feedRows - share * idle.feedRows,
                     records,
+                    executed,
                     added);
+        }
+
+        double executed() {
+            return statements.values().stream().mapToLong(Long::longValue).sum();
         }
 
         double sent() {
@@ -305,10 +325,11 @@ final class CountsScenario {
         String each(int requests) {
             return String.format(
                     Locale.ROOT,
-                    "%.2f messages, %.1f statements; all messages: %s",
+                    "%.2f messages, %.1f statements; all messages: %s; all statements: %s",
                     sent() / requests,
-                    statements / requests,
-                    messages);
+                    executed() / requests,
+                    messages,
+                    statements);
         }
     }
 }
