@@ -124,7 +124,7 @@ class InspectCommandIT {
         assertThat(run("inspect", url("elsewhere"))).isEqualTo(StartFailure.Exit.MACHINE.code());
         assertThat(err.toString())
                 .isEqualTo("parvi: there is no table elsewhere.messages: journals are in quarrel, sound.\n");
-        assertThat(run("inspect", "http://127.0.0.1")).isEqualTo(StartFailure.Exit.MACHINE.code());
+        assertThat(run("inspect", "http://127.0.0.1")).isEqualTo(StartFailure.Exit.USAGE.code());
         assertThat(run("inspect", url("sound"), "--set", "parvi.pekko-journal.parallelism=0"))
                 .isEqualTo(StartFailure.Exit.USAGE.code());
         assertThat(run("inspect")).isEqualTo(StartFailure.Exit.USAGE.code());
