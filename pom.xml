@@ -17,6 +17,7 @@
   <modules>
     <module>protobuf</module>
     <module>entity</module>
+    <module>core</module>
     <module>maven/bom</module>
     <module>maven/parent</module>
     <module>telemetry</module>
@@ -163,6 +164,8 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-telemetry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -13,7 +13,7 @@
   <description>The HTTP server: routing, JSON, validation, OpenAPI, streams, limits.</description>
 
   <dependencies>
-    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala.binary}</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>

@@ -10,13 +10,12 @@
   </parent>
   <artifactId>parvi-persistence</artifactId>
   <name>Parvi: persistence</name>
-  <description>The event store contract, Pekko's plugins, export and import.</description>
+  <description>Pekko's plugins, and the base of the SQL stores.</description>
 
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-telemetry</artifactId></dependency>
-    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-util</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-tck_${scala.binary}</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-testkit_${scala.binary}</artifactId><scope>test</scope></dependency>
@@ -54,6 +53,7 @@
       </activation>
       <dependencies>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

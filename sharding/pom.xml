@@ -14,7 +14,7 @@
 
   <dependencies>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-sharding_${scala.binary}</artifactId></dependency>
-    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-protobuf</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-telemetry</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>

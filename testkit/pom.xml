@@ -13,7 +13,7 @@
   <description>Tests of entities without a cluster.</description>
 
   <dependencies>
-    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId></dependency>
   </dependencies>
 
   <build>

@@ -17,7 +17,7 @@
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-protobuf</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.reactivestreams</groupId><artifactId>reactive-streams-tck-flow</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>

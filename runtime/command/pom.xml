@@ -64,6 +64,7 @@
       <dependencies>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-runtime</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>

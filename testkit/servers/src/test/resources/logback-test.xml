@@ -5,6 +5,7 @@
     </encoder>
   </appender>
   <!-- Tests cause hundreds of fenced and refused writes on purpose. -->
+  <logger name="dev.parvi.core" level="OFF"/>
   <logger name="dev.parvi.persistence" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="console"/>

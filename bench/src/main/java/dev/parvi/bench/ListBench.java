@@ -1,12 +1,12 @@
 package dev.parvi.bench;
 
 import com.google.protobuf.Timestamp;
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.schema.StoredIndexes;
 import dev.parvi.entity.CommandPipeline;
-import dev.parvi.entity.lists.ListEntry;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.StoredEvents;
-import dev.parvi.persistence.schema.StoredIndexes;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.samples.auctions.Auction;
 import dev.parvi.samples.auctions.AuctionEvent;

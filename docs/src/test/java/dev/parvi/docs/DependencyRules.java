@@ -41,11 +41,12 @@ final class DependencyRules {
             Map.entry("traces", Set.of("tasks", "otlp")),
             Map.entry("protobuf", Set.of("transcoding")),
             Map.entry("entity", Set.of("protobuf")),
-            Map.entry("persistence", Set.of("tasks", "metrics", "protobuf", "entity")),
-            Map.entry("sharding", Set.of("tasks", "metrics", "traces", "protobuf", "entity")),
-            Map.entry("http", Set.of("tasks", "metrics", "traces", "transcoding", "protobuf", "entity")),
+            Map.entry("core", Set.of("protobuf", "entity", "persistence")),
+            Map.entry("persistence", Set.of("tasks", "metrics", "protobuf", "entity", "core")),
+            Map.entry("sharding", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "core")),
+            Map.entry("http", Set.of("tasks", "metrics", "traces", "transcoding", "protobuf", "entity", "core")),
             Map.entry("client", Set.of("transcoding", "protobuf")),
-            Map.entry("kafka", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "http", "runtime")),
+            Map.entry("kafka", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "core", "http", "runtime")),
             Map.entry("servers", Set.of()),
             Map.entry(
                     "runtime",
@@ -56,12 +57,15 @@ final class DependencyRules {
                             "traces",
                             "protobuf",
                             "entity",
+                            "core",
                             "persistence",
                             "sharding",
                             "http",
                             "servers")),
             Map.entry("node", Set.of("entity", "http", "runtime")),
-            Map.entry("testkit", Set.of("protobuf", "entity", "persistence", "sharding", "http", "runtime", "servers")),
+            Map.entry(
+                    "testkit",
+                    Set.of("protobuf", "entity", "core", "persistence", "sharding", "http", "runtime", "servers")),
             Map.entry("spring", Set.of("entity", "http", "node")),
             Map.entry("samples", Set.of("protobuf", "entity"))));
 
@@ -124,7 +128,7 @@ final class DependencyRules {
     static ArchRule entityDoesNotUsePekko() {
         return noClasses()
                 .that()
-                .resideInAnyPackage(ROOT + "entity..", ROOT + "protobuf..", ROOT + "transcoding..")
+                .resideInAnyPackage(ROOT + "entity..", ROOT + "core..", ROOT + "protobuf..", ROOT + "transcoding..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.apache.pekko..", "scala..")
@@ -203,7 +207,7 @@ final class DependencyRules {
 
     static ArchRule onlyCommandsPrint() {
         return noClasses()
-                .that(not(outermostNameEndsWith("Command", "Parvi", "EntityGenerator")))
+                .that(not(outermostNameEndsWith("Command", "Parvi", "ErrorLines", "EntityGenerator")))
                 .should()
                 .accessField(System.class, "out")
                 .orShould()

@@ -1,7 +1,7 @@
 package dev.parvi.entity;
 
 import com.google.protobuf.Empty;
-import dev.parvi.entity.outcomes.WebhookKeys;
+import dev.parvi.entity.keys.WebhookKeys;
 import java.time.Instant;
 import java.util.Objects;
 

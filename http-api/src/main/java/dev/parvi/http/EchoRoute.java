@@ -1,6 +1,7 @@
 package dev.parvi.http;
 
 import dev.parvi.http.admission.Client;
+import dev.parvi.http.exchange.RequestPath;
 import java.util.function.BiFunction;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;

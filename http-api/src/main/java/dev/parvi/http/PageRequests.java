@@ -1,7 +1,14 @@
 package dev.parvi.http;
 
+import dev.parvi.http.exchange.Allow;
+import dev.parvi.http.exchange.Cors;
+import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.http.exchange.Refusal;
+import dev.parvi.http.exchange.RequestHead;
 import dev.parvi.http.openapi.Page;
 import dev.parvi.http.openapi.Pages;
+import dev.parvi.http.responses.Answers;
+import dev.parvi.http.routes.Routes;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
 

@@ -1,5 +1,10 @@
 package dev.parvi.http;
 
+import dev.parvi.http.exchange.Allow;
+import dev.parvi.http.exchange.HttpProblem;
+import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.http.exchange.ProblemKind;
+import dev.parvi.http.responses.Answers;
 import dev.parvi.http.tls.TlsSettings.ClientCertificates;
 import java.util.HashMap;
 import java.util.List;

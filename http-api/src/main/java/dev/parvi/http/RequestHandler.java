@@ -2,6 +2,25 @@ package dev.parvi.http;
 
 import dev.parvi.entity.util.Failures;
 import dev.parvi.http.admission.Client;
+import dev.parvi.http.calls.Callers;
+import dev.parvi.http.calls.EntityCalls;
+import dev.parvi.http.exchange.Allow;
+import dev.parvi.http.exchange.Cors;
+import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.http.exchange.ProblemKind;
+import dev.parvi.http.exchange.Refusal;
+import dev.parvi.http.exchange.RequestHead;
+import dev.parvi.http.exchange.RequestPath;
+import dev.parvi.http.reads.Lookups;
+import dev.parvi.http.responses.AdmissionFilter;
+import dev.parvi.http.responses.Answers;
+import dev.parvi.http.responses.BodyReader;
+import dev.parvi.http.responses.PendingAnswer;
+import dev.parvi.http.responses.ResponseFilter;
+import dev.parvi.http.responses.RpcProtocol;
+import dev.parvi.http.routes.LookupRequest;
+import dev.parvi.http.routes.Routes;
+import dev.parvi.http.routes.Target;
 import dev.parvi.http.server.BadHead;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -111,7 +130,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
 
         return callers.signIn(request, destination, answer).thenCompose(signedIn -> {
             if (destination instanceof Target target) return calls.call(request, target, answer);
-            return destination instanceof Lookups.LookupRequest lookup
+            return destination instanceof LookupRequest lookup
                     ? lookups.read(request, lookup, answer)
                     : lookups.live(request, answer);
         });

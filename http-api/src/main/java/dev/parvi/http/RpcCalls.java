@@ -6,7 +6,28 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.parvi.entity.EntityType;
+import dev.parvi.http.calls.Callers;
+import dev.parvi.http.calls.EntityCalls;
+import dev.parvi.http.exchange.Allow;
+import dev.parvi.http.exchange.BodyFormat;
+import dev.parvi.http.exchange.HttpProblem;
+import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.http.exchange.ProblemKind;
+import dev.parvi.http.exchange.Refusal;
+import dev.parvi.http.exchange.RequestHead;
+import dev.parvi.http.exchange.RequestPath;
 import dev.parvi.http.json.Text;
+import dev.parvi.http.reads.LiveStreams;
+import dev.parvi.http.responses.AdmissionFilter;
+import dev.parvi.http.responses.Answers;
+import dev.parvi.http.responses.BodyReader;
+import dev.parvi.http.responses.PendingAnswer;
+import dev.parvi.http.responses.RpcProtocol;
+import dev.parvi.http.responses.RpcStatus;
+import dev.parvi.http.routes.MethodRoute;
+import dev.parvi.http.routes.Routes;
+import dev.parvi.http.routes.Target;
+import dev.parvi.http.routes.TypeRoutes;
 import dev.parvi.http.rpc.RpcEnvelopes;
 import dev.parvi.http.rpc.RpcReflection;
 import dev.parvi.http.rpc.RpcServices;
@@ -144,7 +165,7 @@ final class RpcCalls {
                     ProblemKind.UNSUPPORTED_MEDIA_TYPE,
                     "Content-Type",
                     "a stream needs application/connect+json or application/connect+proto");
-        return callers.signIn(call.head, LiveStreams.REQUEST, call.answer)
+        return callers.signIn(call.head, Routes.LIVE, call.answer)
                 .thenCompose(caller -> read(call))
                 .thenApply(request -> {
                     var paths = parse(request, WatchPaths.newBuilder(), call).getWatchList();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.EntityType;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.proto.Balance;
 import dev.parvi.http.proto.DepositRequest;
 import dev.parvi.http.proto.GetRequest;

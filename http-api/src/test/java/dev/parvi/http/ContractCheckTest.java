@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.http.exchange.HttpSettings;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

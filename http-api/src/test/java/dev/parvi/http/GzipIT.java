@@ -2,6 +2,7 @@ package dev.parvi.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.http.responses.Gzip;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.proto.Balance;
 import dev.parvi.http.proto.DepositRequest;
 import java.io.IOException;

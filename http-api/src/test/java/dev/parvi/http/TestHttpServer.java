@@ -2,6 +2,7 @@ package dev.parvi.http;
 
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.EntityType;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.signin.SignIn;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.lists.ListPages;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.ListQuery;
-import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.entity.lists.ListPages;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredEvents;

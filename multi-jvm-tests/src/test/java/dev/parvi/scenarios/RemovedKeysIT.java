@@ -2,12 +2,12 @@ package dev.parvi.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.RemovedKeys;
+import dev.parvi.core.removal.Copies;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.outcomes.RemovedKeys;
-import dev.parvi.entity.retention.Copies;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.scenarios.pockets.Amount;
 import dev.parvi.scenarios.pockets.Pockets;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.persistence.transfer.BackupPlace;
-import dev.parvi.persistence.transfer.Progress;
-import dev.parvi.persistence.transfer.Restore;
+import dev.parvi.core.backup.BackupPlace;
+import dev.parvi.core.backup.Restore;
+import dev.parvi.core.copy.Progress;
 import dev.parvi.scenarios.Customers.Receipt;
 import dev.parvi.testkit.cluster.TestStore;
 import java.nio.file.Path;

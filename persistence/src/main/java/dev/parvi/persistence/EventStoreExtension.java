@@ -1,12 +1,12 @@
 package dev.parvi.persistence;
 
+import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
-import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.protobuf.OutcomeRecord;

@@ -1,9 +1,8 @@
 package dev.parvi.persistence;
 
 import com.google.protobuf.UnsafeByteOperations;
-import dev.parvi.entity.EntityCommand;
+import dev.parvi.core.lists.ListedEvent;
 import dev.parvi.entity.OutcomeRecords;
-import dev.parvi.entity.lists.ListedEvent;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
@@ -41,7 +40,7 @@ public final class RecordCodec {
         var record = JournalRecord.newBuilder().setManifest(event.manifest()).setTimestamp(event.timestamp());
         if (payload instanceof EventRecord own) {
             record.setEvent(own);
-            key = keyOf(own);
+            key = StoredEvents.keyOf(own);
         } else {
             record.setForeign(encodeForeign(payload));
         }
@@ -49,17 +48,6 @@ public final class RecordCodec {
             record.setMetadata(encodeForeign(event.metadata().get()));
         var entries = event.payload() instanceof ListedEvent listed ? listed.entries() : null;
         return new Record(record.build().toByteString(), key, entries);
-    }
-
-    /** Returns the key by which the event is indexed. Empty if there is none, as in the emptied record of a deleted event. */
-    static String keyOf(StoredEvent stored) {
-        return keyOf(StoredEvents.require(stored));
-    }
-
-    /** Generated keys are not indexed, because only the HTTP server that generated them retries, and it searches the latest events. */
-    static String keyOf(EventRecord event) {
-        var sent = event.getOutcome().getIdempotencyKey();
-        return sent.startsWith(EntityCommand.GENERATED_KEY_PREFIX) ? "" : sent;
     }
 
     public PersistentRepr decode(StoredEvent stored) {

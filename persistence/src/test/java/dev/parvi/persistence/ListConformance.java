@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Type;
-import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.entity.lists.ListPlan;
-import dev.parvi.entity.lists.ListRange;
-import dev.parvi.entity.lists.TotalsPlan;
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.lists.ListPlan;
+import dev.parvi.core.lists.ListRange;
+import dev.parvi.core.lists.TotalsPlan;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;

@@ -4,10 +4,10 @@ import static dev.parvi.persistence.StoreClient.failureOf;
 import static dev.parvi.persistence.StoreClient.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.core.copy.Standby;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
-import dev.parvi.persistence.transfer.Standby;
 import dev.parvi.protobuf.ClusterRecord;
 import java.time.Instant;
 import java.util.List;

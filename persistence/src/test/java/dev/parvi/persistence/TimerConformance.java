@@ -5,12 +5,12 @@ import static dev.parvi.persistence.StoreClient.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.parvi.entity.delivery.Schedule.Change;
-import dev.parvi.entity.delivery.Schedule.Postponement;
-import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.core.copy.TimerBlocks;
+import dev.parvi.core.timers.Schedule.Change;
+import dev.parvi.core.timers.Schedule.Postponement;
+import dev.parvi.core.timers.Schedule.Timer;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventLog.Fenced;
-import dev.parvi.persistence.transfer.TimerBlocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,10 +1,10 @@
 package dev.parvi.runtime;
 
 import com.typesafe.config.Config;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.core.backup.BackupSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.metrics.MetricsSettings;
 import dev.parvi.persistence.PersistenceSettings;
-import dev.parvi.persistence.transfer.BackupSettings;
 import dev.parvi.runtime.config.DangerousSettings;
 import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.NodeSettings;

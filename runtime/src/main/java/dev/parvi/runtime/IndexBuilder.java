@@ -1,11 +1,11 @@
 package dev.parvi.runtime;
 
+import dev.parvi.core.inspection.IndexBuild;
+import dev.parvi.core.schema.StoredIndexes;
 import dev.parvi.entity.Entity;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;
-import dev.parvi.persistence.schema.StoredIndexes;
-import dev.parvi.persistence.transfer.IndexBuild;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.util.Collection;

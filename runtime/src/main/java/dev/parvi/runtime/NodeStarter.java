@@ -1,6 +1,7 @@
 package dev.parvi.runtime;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.LocalClient;
 import dev.parvi.http.signin.SignIn;
@@ -9,7 +10,6 @@ import dev.parvi.otlp.ServiceInstance;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.StoredRole;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.runtime.backup.NodeBackup;
 import dev.parvi.runtime.cluster.ClusterEntry;
 import dev.parvi.runtime.cluster.MemberDirectory;

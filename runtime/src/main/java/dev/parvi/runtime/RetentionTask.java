@@ -1,13 +1,13 @@
 package dev.parvi.runtime;
 
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.removal.RetentionPass;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityType;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.retention.RetentionPass;
 import dev.parvi.metrics.RetentionMetrics;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.history.StateReplayer;
 import dev.parvi.tasks.PeriodicTask;

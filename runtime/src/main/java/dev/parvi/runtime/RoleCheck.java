@@ -1,11 +1,11 @@
 package dev.parvi.runtime;
 
-import dev.parvi.entity.ownership.Roster;
+import dev.parvi.core.ownership.Roster;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
 import dev.parvi.persistence.UnusableStore;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
 import java.time.Duration;

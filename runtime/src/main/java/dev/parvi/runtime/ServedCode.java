@@ -1,11 +1,11 @@
 package dev.parvi.runtime;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.runtime.code.Connectors;
 import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.NodeSettings;

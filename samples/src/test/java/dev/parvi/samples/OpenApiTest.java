@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.http.HttpApiServer;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.samples.bank.AccountEntity;
 import dev.parvi.samples.bookings.RoomEntity;
 import dev.parvi.samples.playback.PlaybackEntity;

@@ -1,6 +1,11 @@
 package dev.parvi.sharding;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.lists.ListedEvent;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.Owner;
+import dev.parvi.core.outcomes.Sequencer;
+import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.CommandPipeline.Decision;
@@ -10,11 +15,6 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.delivery.Purger;
-import dev.parvi.entity.lists.ListedEvent;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.outcomes.Owner;
-import dev.parvi.entity.outcomes.Sequencer;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Generations;

@@ -1,9 +1,9 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.OutcomeUnknown;
-import dev.parvi.entity.outcomes.RetryPolicy;
 
 /**
  * An outcome with the type and id of the entity that sent it, so that the receiver can check that the right entity replied.

@@ -1,10 +1,10 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.lists.ListedEvent;
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.OwnEvents;
-import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.entity.lists.ListedEvent;
 import dev.parvi.protobuf.EventRecord;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.metrics.EntityMetrics;
 import java.util.Objects;
 import java.util.Set;

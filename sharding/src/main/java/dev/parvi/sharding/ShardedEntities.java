@@ -1,6 +1,8 @@
 package dev.parvi.sharding;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
@@ -8,8 +10,6 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.NodeName;

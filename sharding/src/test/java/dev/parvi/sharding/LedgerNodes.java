@@ -1,8 +1,8 @@
 package dev.parvi.sharding;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.Entity;
-import dev.parvi.entity.ownership.Ownership;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package dev.parvi.sharding;
 
+import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.CommandPipeline;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.ownership.Ownership;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

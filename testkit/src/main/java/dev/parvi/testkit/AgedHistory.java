@@ -1,6 +1,7 @@
 package dev.parvi.testkit;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
@@ -10,7 +11,6 @@ import dev.parvi.entity.Origin;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.IdleEntity;

@@ -1,6 +1,8 @@
 package dev.parvi.testkit;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
@@ -9,8 +11,6 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.delivery.DeliveryContext;
-import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.protobuf.EventCheckpoint;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.EventsRemoved;

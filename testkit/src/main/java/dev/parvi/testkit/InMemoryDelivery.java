@@ -1,18 +1,18 @@
 package dev.parvi.testkit;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.delivery.DeliveryClient;
+import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.delivery.DurableStep;
+import dev.parvi.core.delivery.EntityIds;
+import dev.parvi.core.delivery.NextAttempt;
+import dev.parvi.core.lists.ListPages;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
-import dev.parvi.entity.delivery.DeliveryClient;
-import dev.parvi.entity.delivery.DeliveryContext;
-import dev.parvi.entity.delivery.DurableStep;
-import dev.parvi.entity.delivery.EntityIds;
-import dev.parvi.entity.delivery.NextAttempt;
-import dev.parvi.entity.lists.ListPages;
-import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.EventsRemoved;

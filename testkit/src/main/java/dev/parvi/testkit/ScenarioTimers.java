@@ -1,9 +1,9 @@
 package dev.parvi.testkit;
 
+import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.timers.CronTimes;
+import dev.parvi.core.timers.Schedule.Change;
 import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.delivery.CronTimes;
-import dev.parvi.entity.delivery.DeliveryContext;
-import dev.parvi.entity.delivery.Schedule.Change;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

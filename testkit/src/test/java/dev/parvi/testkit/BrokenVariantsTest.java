@@ -3,11 +3,11 @@ package dev.parvi.testkit;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.StepLog;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.outcomes.OutcomeLog;
-import dev.parvi.entity.ownership.Ownership;
+import dev.parvi.core.delivery.StepLog;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.OutcomeLog;
+import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeEntry;
 import dev.parvi.protobuf.PlannedSteps;

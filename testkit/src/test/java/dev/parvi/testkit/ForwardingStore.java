@@ -1,7 +1,7 @@
 package dev.parvi.testkit;
 
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.Schedule;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.timers.Schedule;
 import dev.parvi.protobuf.EventRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

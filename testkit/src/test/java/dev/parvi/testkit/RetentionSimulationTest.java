@@ -3,12 +3,12 @@ package dev.parvi.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.RemovalLog;
+import dev.parvi.core.outcomes.RemovedKeys;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.HandledMarks;
 import dev.parvi.entity.Origin;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.HandledMarks;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.outcomes.RemovalLog;
-import dev.parvi.entity.outcomes.RemovedKeys;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.purses.Purses;
 import java.util.List;

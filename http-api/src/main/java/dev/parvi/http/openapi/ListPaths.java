@@ -1,9 +1,9 @@
 package dev.parvi.http.openapi;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.parvi.core.lists.ListFilter.Operator;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EntityType.Method;
-import dev.parvi.entity.lists.ListFilter.Operator;
 import dev.parvi.http.openapi.HttpContract.Call;
 import dev.parvi.protobuf.schema.ListIndex;
 import java.util.ArrayList;

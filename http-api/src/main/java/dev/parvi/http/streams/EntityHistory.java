@@ -1,15 +1,15 @@
 package dev.parvi.http.streams;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.lists.IndexTotals;
+import dev.parvi.core.lists.ListPlan;
+import dev.parvi.core.lists.TotalsPlan;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.lists.IndexTotals;
-import dev.parvi.entity.lists.ListPlan;
-import dev.parvi.entity.lists.TotalsPlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

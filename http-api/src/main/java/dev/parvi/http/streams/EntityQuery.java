@@ -1,11 +1,11 @@
 package dev.parvi.http.streams;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.parvi.core.lists.FieldConditions;
+import dev.parvi.core.lists.ListFilter;
+import dev.parvi.core.lists.ListPlan;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.lists.FieldConditions;
-import dev.parvi.entity.lists.ListFilter;
-import dev.parvi.entity.lists.ListPlan;
 import dev.parvi.http.json.Codecs;
 import dev.parvi.http.json.UnreadableMessage;
 import dev.parvi.protobuf.schema.ListIndex;

@@ -1,10 +1,10 @@
 package dev.parvi.http.streams;
 
+import dev.parvi.core.lists.FieldConditions;
+import dev.parvi.core.lists.IndexTotals;
+import dev.parvi.core.lists.ListFilter;
+import dev.parvi.core.lists.TotalsPlan;
 import dev.parvi.entity.EntityType;
-import dev.parvi.entity.lists.FieldConditions;
-import dev.parvi.entity.lists.IndexTotals;
-import dev.parvi.entity.lists.ListFilter;
-import dev.parvi.entity.lists.TotalsPlan;
 import dev.parvi.http.json.JsonBytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

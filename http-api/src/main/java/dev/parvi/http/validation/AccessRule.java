@@ -16,7 +16,7 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
 import dev.cel.runtime.Program;
-import dev.parvi.entity.lists.ListFilter;
+import dev.parvi.core.lists.ListFilter;
 import dev.parvi.http.signin.Principal;
 import dev.parvi.protobuf.schema.ListIndex;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.http.ExternalMessages;
 import dev.parvi.http.ExternalMessages.Format;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.json.MessageShape;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.parvi.http.streams;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.lists.ListPlan;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
-import dev.parvi.entity.lists.ListPlan;
 import dev.parvi.protobuf.Tombstone;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package dev.parvi.persistence.sql;
 
 import com.google.protobuf.ByteString;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.ownership.Roster;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.ownership.Roster;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoredEvents;
 import java.sql.Connection;

@@ -2,11 +2,11 @@ package dev.parvi.persistence.sql;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.parvi.entity.delivery.Schedule.Timer;
-import dev.parvi.entity.lists.IndexTotals;
-import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.entity.lists.ListRange;
-import dev.parvi.entity.lists.TotalsPlan;
+import dev.parvi.core.lists.IndexTotals;
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.lists.ListRange;
+import dev.parvi.core.lists.TotalsPlan;
+import dev.parvi.core.timers.Schedule.Timer;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntityListing.EntityPage;

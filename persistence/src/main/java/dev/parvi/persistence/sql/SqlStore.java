@@ -1,12 +1,12 @@
 package dev.parvi.persistence.sql;
 
+import dev.parvi.core.lists.IndexTotals;
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.lists.ListRange;
+import dev.parvi.core.lists.TotalsPlan;
+import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
-import dev.parvi.entity.lists.IndexTotals;
-import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.entity.lists.ListRange;
-import dev.parvi.entity.lists.TotalsPlan;
-import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;

@@ -1,6 +1,6 @@
 package dev.parvi.persistence.sql;
 
-import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.core.lists.ListEntry;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.SnapshotLog.Snapshot;

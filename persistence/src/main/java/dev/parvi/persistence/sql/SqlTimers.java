@@ -1,8 +1,8 @@
 package dev.parvi.persistence.sql;
 
-import dev.parvi.entity.delivery.Schedule.Change;
-import dev.parvi.entity.delivery.Schedule.Postponement;
-import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.core.timers.Schedule.Change;
+import dev.parvi.core.timers.Schedule.Postponement;
+import dev.parvi.core.timers.Schedule.Timer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

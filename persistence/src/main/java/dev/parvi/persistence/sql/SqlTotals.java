@@ -1,8 +1,8 @@
 package dev.parvi.persistence.sql;
 
+import dev.parvi.core.lists.IndexTotals;
+import dev.parvi.core.lists.TotalsPlan;
 import dev.parvi.entity.NotServing;
-import dev.parvi.entity.lists.IndexTotals;
-import dev.parvi.entity.lists.TotalsPlan;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;

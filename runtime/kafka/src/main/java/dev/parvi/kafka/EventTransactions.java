@@ -2,8 +2,8 @@ package dev.parvi.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.parvi.core.workers.TransactionalConsumer;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.delivery.TransactionalConsumer;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.TopicMark;
 import java.time.Duration;

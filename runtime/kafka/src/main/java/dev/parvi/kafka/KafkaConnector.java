@@ -2,7 +2,7 @@ package dev.parvi.kafka;
 
 import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.runtime.code.Connector;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.parvi.kafka;
 
+import dev.parvi.core.lists.ListPages;
+import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
-import dev.parvi.entity.lists.ListPages;
-import dev.parvi.entity.outcomes.RetryPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

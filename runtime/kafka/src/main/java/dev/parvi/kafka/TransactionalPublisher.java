@@ -1,8 +1,8 @@
 package dev.parvi.kafka;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.workers.TransactionalConsumer;
 import dev.parvi.entity.EntityType;
-import dev.parvi.entity.delivery.TransactionalConsumer;
 import dev.parvi.runtime.outputs.EventFormat;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;

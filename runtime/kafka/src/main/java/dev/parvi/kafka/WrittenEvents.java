@@ -2,8 +2,8 @@ package dev.parvi.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.parvi.entity.delivery.PositionLog;
-import dev.parvi.entity.delivery.Workers;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Workers;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.TopicMark;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.http.ExternalMessages;
 import dev.parvi.http.ExternalMessages.Format;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.samples.bank.Account;
 import dev.parvi.samples.bank.AccountClient;
 import dev.parvi.samples.bank.GetRequest;

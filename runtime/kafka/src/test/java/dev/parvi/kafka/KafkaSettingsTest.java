@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.samples.rides.Driver;
 import java.util.List;
 import java.util.Map;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.entity.delivery.TransactionalConsumer;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.core.workers.TransactionalConsumer;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.protobuf.TopicMark;
 import dev.parvi.samples.rides.Driver;
 import dev.parvi.servers.kafka.KafkaServer;

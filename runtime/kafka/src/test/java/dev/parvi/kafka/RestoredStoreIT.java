@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.PositionLog;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.servers.kafka.KafkaServer;
 import dev.parvi.testkit.TestNode;

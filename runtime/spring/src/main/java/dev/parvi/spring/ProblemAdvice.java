@@ -3,7 +3,7 @@ package dev.parvi.spring;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
-import dev.parvi.http.ExternalProblem;
+import dev.parvi.http.exchange.ExternalProblem;
 import dev.parvi.http.json.UnreadableMessage;
 import java.net.URI;
 import org.springframework.core.annotation.Order;

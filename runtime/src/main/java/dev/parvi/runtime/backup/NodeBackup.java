@@ -1,14 +1,14 @@
 package dev.parvi.runtime.backup;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.backup.Backup;
+import dev.parvi.core.backup.BackupPlace;
+import dev.parvi.core.backup.BackupSettings;
+import dev.parvi.core.copy.Progress;
+import dev.parvi.core.copy.TransferFailure;
 import dev.parvi.entity.text.Passwords;
 import dev.parvi.metrics.BackupMetrics;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.transfer.Backup;
-import dev.parvi.persistence.transfer.BackupPlace;
-import dev.parvi.persistence.transfer.BackupSettings;
-import dev.parvi.persistence.transfer.Progress;
-import dev.parvi.persistence.transfer.TransferFailure;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.tasks.BackgroundTask;

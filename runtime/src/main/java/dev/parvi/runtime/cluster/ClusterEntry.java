@@ -1,6 +1,6 @@
 package dev.parvi.runtime.cluster;
 
-import dev.parvi.entity.ownership.Quorums;
+import dev.parvi.core.ownership.Quorums;
 import dev.parvi.http.tls.TlsFolder;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.runtime.config.ClusterSizeSettings;

@@ -1,7 +1,7 @@
 package dev.parvi.runtime.cluster;
 
-import dev.parvi.entity.ownership.MembershipHost.View;
-import dev.parvi.entity.ownership.Roster;
+import dev.parvi.core.ownership.MembershipHost.View;
+import dev.parvi.core.ownership.Roster;
 import dev.parvi.protobuf.Finding;
 import dev.parvi.protobuf.StoreMember;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.parvi.runtime.cluster;
 
-import dev.parvi.entity.ownership.Roster;
+import dev.parvi.core.ownership.Roster;
 import dev.parvi.protobuf.StoreMember;
 import dev.parvi.runtime.config.NodeSetup;
 import java.util.stream.Collectors;

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.protobuf.Topics;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.parvi.runtime.code;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.http.HttpSettings;
-import dev.parvi.persistence.schema.ConsumerCheck;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.protobuf.Topics;

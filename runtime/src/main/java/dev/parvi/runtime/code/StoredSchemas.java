@@ -1,13 +1,13 @@
 package dev.parvi.runtime.code;
 
+import dev.parvi.core.schema.ConsumerCheck;
+import dev.parvi.core.schema.RpcCheck;
+import dev.parvi.core.schema.SchemaCheck;
+import dev.parvi.core.schema.SchemaCheck.Problem;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
-import dev.parvi.persistence.schema.ConsumerCheck;
-import dev.parvi.persistence.schema.RpcCheck;
-import dev.parvi.persistence.schema.SchemaCheck;
-import dev.parvi.persistence.schema.SchemaCheck.Problem;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Spelling;
 import dev.parvi.runtime.config.StartFailure;

@@ -1,8 +1,8 @@
 package dev.parvi.runtime.code;
 
+import dev.parvi.core.fingerprint.Fingerprint;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.persistence.fingerprint.Fingerprint;
 import dev.parvi.runtime.config.LayeredSettings;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;

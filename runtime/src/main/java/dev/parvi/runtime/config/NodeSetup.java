@@ -1,6 +1,6 @@
 package dev.parvi.runtime.config;
 
-import dev.parvi.entity.ownership.StoreMembership;
+import dev.parvi.core.ownership.StoreMembership;
 import java.util.Objects;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.setup.Setup;

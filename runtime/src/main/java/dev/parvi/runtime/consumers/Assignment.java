@@ -2,7 +2,7 @@ package dev.parvi.runtime.consumers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.parvi.entity.delivery.Workers;
+import dev.parvi.core.positions.Workers;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

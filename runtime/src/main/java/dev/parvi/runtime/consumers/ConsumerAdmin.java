@@ -1,17 +1,17 @@
 package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Workers;
+import dev.parvi.core.removal.Purger;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.PositionLog;
-import dev.parvi.entity.delivery.Positions;
-import dev.parvi.entity.delivery.Purger;
-import dev.parvi.entity.delivery.Workers;
-import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerView;
 import dev.parvi.protobuf.ConsumersView;

@@ -1,16 +1,16 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Workers;
+import dev.parvi.core.removal.Purger;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.Positions;
-import dev.parvi.entity.delivery.Purger;
-import dev.parvi.entity.delivery.Workers;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStoreExtension;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.WorkerHint;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.PeriodicTask;

@@ -1,6 +1,6 @@
 package dev.parvi.runtime.consumers;
 
-import dev.parvi.entity.delivery.Workers;
+import dev.parvi.core.positions.Workers;
 import dev.parvi.protobuf.WorkerHint;
 import dev.parvi.sharding.MemberRoles;
 import dev.parvi.tasks.Daemons;

@@ -1,8 +1,8 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.OutcomeLog;
 import dev.parvi.entity.Origin;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.outcomes.OutcomeLog;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;

@@ -1,18 +1,18 @@
 package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.core.delivery.Consequence;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.removal.Purger;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.Origin;
-import dev.parvi.entity.delivery.Consequence;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.PositionLog;
-import dev.parvi.entity.delivery.Positions;
-import dev.parvi.entity.delivery.Purger;
-import dev.parvi.entity.delivery.Schedule;
-import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.Timeline;

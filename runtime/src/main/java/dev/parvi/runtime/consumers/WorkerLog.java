@@ -1,14 +1,14 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.NextAttempt;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.delivery.Activity;
-import dev.parvi.entity.delivery.NextAttempt;
-import dev.parvi.entity.delivery.Schedule;
-import dev.parvi.entity.delivery.Withheld;
-import dev.parvi.entity.delivery.WorkerHost;
-import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.metrics.ConsumerMetrics;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.tasks.BackgroundTask;

@@ -1,13 +1,13 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.workers.Worker;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.PositionLog;
-import dev.parvi.entity.delivery.Tick;
-import dev.parvi.entity.delivery.Worker;
-import dev.parvi.entity.delivery.WorkerHost;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.protobuf.SnapshotRecord;

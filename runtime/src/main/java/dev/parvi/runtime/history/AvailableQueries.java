@@ -1,11 +1,11 @@
 package dev.parvi.runtime.history;
 
+import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.http.streams.EntityHistory.Available;
 import dev.parvi.sharding.ShardedEntities;
 import java.time.Instant;

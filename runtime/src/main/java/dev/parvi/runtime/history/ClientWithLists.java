@@ -1,11 +1,11 @@
 package dev.parvi.runtime.history;
 
+import dev.parvi.core.lists.FieldConditions;
+import dev.parvi.core.lists.ListPlan;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
-import dev.parvi.entity.lists.FieldConditions;
-import dev.parvi.entity.lists.ListPlan;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreName;
 import dev.parvi.persistence.StoreName.Cursors;

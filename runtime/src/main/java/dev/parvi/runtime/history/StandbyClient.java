@@ -1,12 +1,12 @@
 package dev.parvi.runtime.history;
 
+import dev.parvi.core.lists.ListPlan;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
-import dev.parvi.entity.lists.ListPlan;
 import dev.parvi.http.streams.EntityHistory;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.tasks.Daemons;

@@ -1,6 +1,6 @@
 package dev.parvi.runtime.history;
 
-import dev.parvi.entity.outcomes.RemovedKeys;
+import dev.parvi.core.outcomes.RemovedKeys;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;

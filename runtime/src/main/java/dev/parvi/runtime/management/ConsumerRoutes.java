@@ -1,6 +1,6 @@
 package dev.parvi.runtime.management;
 
-import dev.parvi.entity.delivery.Positions.Resolution;
+import dev.parvi.core.positions.Positions.Resolution;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 
 /** The routes of the management port for consumers. Any node can answer them, because the positions are in the store. */

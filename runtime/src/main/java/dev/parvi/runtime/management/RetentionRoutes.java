@@ -1,15 +1,15 @@
 package dev.parvi.runtime.management;
 
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.removal.Copies;
+import dev.parvi.core.removal.RetentionPass;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.OwnEvents;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.retention.Copies;
-import dev.parvi.entity.retention.RetentionPass;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.LostCursor;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.RetentionView;
 import dev.parvi.protobuf.StoredEntity;
 import dev.parvi.protobuf.TypeStorage;

@@ -1,12 +1,12 @@
 package dev.parvi.runtime.membership;
 
-import dev.parvi.entity.delivery.Tick;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.ownership.MembershipHost;
-import dev.parvi.entity.ownership.Quorums;
-import dev.parvi.entity.ownership.StoreMembership;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.ownership.MembershipHost;
+import dev.parvi.core.ownership.Quorums;
+import dev.parvi.core.ownership.StoreMembership;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.StoreMember;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.Daemons;

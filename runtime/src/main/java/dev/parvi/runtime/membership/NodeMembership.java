@@ -1,7 +1,7 @@
 package dev.parvi.runtime.membership;
 
-import dev.parvi.entity.delivery.Tick;
-import dev.parvi.entity.ownership.Quorums;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.ownership.Quorums;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.StoreMember;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package dev.parvi.runtime.outputs;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.google.protobuf.Message;
+import dev.parvi.core.delivery.EventKeys;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventContext;
-import dev.parvi.entity.delivery.EventKeys;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.http.ExternalMessages;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.ExternalMessages;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.runtime.code.Connector;
 import java.net.http.HttpClient;

@@ -2,7 +2,7 @@ package dev.parvi.runtime.consumers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.entity.delivery.Workers;
+import dev.parvi.core.positions.Workers;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -3,9 +3,9 @@ package dev.parvi.runtime.consumers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Origin;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.TimelineEntry;

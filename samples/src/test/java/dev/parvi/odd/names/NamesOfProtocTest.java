@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.client.ParviClient;
 import dev.parvi.http.HttpApiServer;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.odd.names.later.Edition2024Proto.Nested;
 import dev.parvi.odd.names.later.Sku;
 import dev.parvi.testkit.EntityScenario;

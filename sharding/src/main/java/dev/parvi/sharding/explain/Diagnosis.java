@@ -4,7 +4,7 @@ import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
-import dev.parvi.entity.delivery.Withheld;
+import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.CommandView;
 import dev.parvi.protobuf.CommandView.Stage;

@@ -1,10 +1,10 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.ownership.Ownership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,11 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.OutcomeLog;
+import dev.parvi.core.outcomes.RemovedKeys;
+import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.core.positions.Positions;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
@@ -7,12 +13,6 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.delivery.DeliveryContext;
-import dev.parvi.entity.delivery.Positions;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.outcomes.OutcomeLog;
-import dev.parvi.entity.outcomes.RemovedKeys;
-import dev.parvi.entity.outcomes.RetryPolicy;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.IdleEntity;

@@ -1,12 +1,12 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.KeyTimes;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
-import dev.parvi.entity.outcomes.RetryPolicy;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

@@ -1,14 +1,14 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.core.ownership.Roster;
+import dev.parvi.core.removal.Purger;
+import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.OutcomeUnknown;
-import dev.parvi.entity.delivery.Purger;
-import dev.parvi.entity.delivery.Schedule;
-import dev.parvi.entity.outcomes.RetryPolicy;
-import dev.parvi.entity.ownership.Roster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.logs.Logs.Entry;
+import dev.parvi.core.outcomes.OutcomeLog;
+import dev.parvi.core.ownership.Roster;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
 import dev.parvi.entity.KeySpelling;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.PositionLog;
-import dev.parvi.entity.outcomes.Logs.Entry;
-import dev.parvi.entity.outcomes.OutcomeLog;
-import dev.parvi.entity.ownership.Roster;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.EventRecord;

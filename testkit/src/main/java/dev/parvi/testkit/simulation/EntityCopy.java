@@ -1,5 +1,9 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.Owner;
+import dev.parvi.core.outcomes.Sequencer;
+import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
@@ -7,10 +11,6 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OutcomeUnknown;
-import dev.parvi.entity.delivery.Purger;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.outcomes.Owner;
-import dev.parvi.entity.outcomes.Sequencer;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;

@@ -2,14 +2,14 @@ package dev.parvi.testkit.simulation;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.ownership.Roster;
+import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.OwnEvents;
-import dev.parvi.entity.delivery.Schedule;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.ownership.Roster;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.OutcomeEntry;
 import java.util.stream.Collectors;

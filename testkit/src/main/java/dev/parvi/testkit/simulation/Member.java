@@ -1,11 +1,11 @@
 package dev.parvi.testkit.simulation;
 
-import dev.parvi.entity.delivery.Tick;
-import dev.parvi.entity.outcomes.Logs;
-import dev.parvi.entity.ownership.MembershipHost;
-import dev.parvi.entity.ownership.Ownership;
-import dev.parvi.entity.ownership.Quorums;
-import dev.parvi.entity.ownership.StoreMembership;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.ownership.MembershipHost;
+import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.ownership.Quorums;
+import dev.parvi.core.ownership.StoreMembership;
 import dev.parvi.protobuf.StoreMember;
 import java.util.ArrayDeque;
 import java.util.Queue;

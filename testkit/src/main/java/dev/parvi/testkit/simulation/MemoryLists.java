@@ -2,11 +2,11 @@ package dev.parvi.testkit.simulation;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.parvi.core.lists.FieldConditions;
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.lists.ListPlan;
+import dev.parvi.core.lists.ListRange;
 import dev.parvi.entity.ListQuery;
-import dev.parvi.entity.lists.FieldConditions;
-import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.entity.lists.ListPlan;
-import dev.parvi.entity.lists.ListRange;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.parvi.testkit.simulation;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.delivery.DeliveryContext;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
-import dev.parvi.entity.delivery.DeliveryContext;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventsRemoved;
 import dev.parvi.protobuf.Expiry;

@@ -1,7 +1,7 @@
 package dev.parvi.testkit.simulation;
 
-import dev.parvi.entity.delivery.Positions;
-import dev.parvi.entity.delivery.Withheld;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Withheld;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.removal.RetentionPass;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.OwnEvents;
-import dev.parvi.entity.retention.RetentionPass;
 import dev.parvi.entity.util.Futures;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.ownership.MembershipHost.Status;
+import dev.parvi.core.ownership.MembershipHost.View;
+import dev.parvi.core.ownership.Quorums;
 import dev.parvi.entity.NotServing;
-import dev.parvi.entity.ownership.MembershipHost.Status;
-import dev.parvi.entity.ownership.MembershipHost.View;
-import dev.parvi.entity.ownership.Quorums;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.parvi.testkit.simulation;
 
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.outcomes.Logs.Entry;
+import dev.parvi.core.logs.Logs.Entry;
+import dev.parvi.core.positions.DeliveryStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

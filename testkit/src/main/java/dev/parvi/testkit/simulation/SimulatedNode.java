@@ -1,9 +1,9 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.ownership.Quorums;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.ownership.Ownership;
-import dev.parvi.entity.ownership.Quorums;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.parvi.testkit.simulation;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.ownership.Roster;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.Workers;
+import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.ListQuery;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.Schedule;
-import dev.parvi.entity.delivery.Workers;
-import dev.parvi.entity.ownership.Roster;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
 import java.util.HashMap;

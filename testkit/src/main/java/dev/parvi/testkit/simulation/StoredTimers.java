@@ -1,16 +1,15 @@
 package dev.parvi.testkit.simulation;
 
-import dev.parvi.entity.delivery.Schedule;
-import dev.parvi.entity.delivery.Schedule.Change;
-import dev.parvi.entity.delivery.Schedule.Postponement;
-import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.core.timers.Schedule.Change;
+import dev.parvi.core.timers.Schedule.Postponement;
+import dev.parvi.core.timers.Schedule.Timer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The timers of one worker, by the rules of {@link Schedule}. */
+/** The timers of one worker, by the rules of {@link dev.parvi.core.timers.Schedule}. */
 final class StoredTimers {
     private final List<Timer> timers = new ArrayList<>();
 

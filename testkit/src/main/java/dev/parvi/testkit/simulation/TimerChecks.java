@@ -1,10 +1,10 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.timers.CronTimes;
+import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.delivery.CronTimes;
-import dev.parvi.entity.delivery.DeliveryContext;
-import dev.parvi.entity.delivery.Schedule;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,19 +1,19 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.EntityIds;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.removal.Purger;
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.core.workers.Worker;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
-import dev.parvi.entity.delivery.Activity;
-import dev.parvi.entity.delivery.DeliveryStore;
-import dev.parvi.entity.delivery.EntityIds;
-import dev.parvi.entity.delivery.Purger;
-import dev.parvi.entity.delivery.Schedule;
-import dev.parvi.entity.delivery.Tick;
-import dev.parvi.entity.delivery.Worker;
-import dev.parvi.entity.delivery.WorkerHost;
 import dev.parvi.protobuf.HeldEntity;
 import java.time.Duration;
 import java.util.List;

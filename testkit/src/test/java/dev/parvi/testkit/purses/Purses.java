@@ -2,7 +2,7 @@ package dev.parvi.testkit.purses;
 
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventContext;
-import dev.parvi.entity.outcomes.WebhookKeys;
+import dev.parvi.entity.keys.WebhookKeys;
 import dev.parvi.testkit.Simulation;
 import java.util.HashSet;
 import java.util.Set;

@@ -2,8 +2,8 @@ package dev.parvi.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.core.delivery.StepLog;
 import dev.parvi.entity.EventContext;
-import dev.parvi.entity.delivery.StepLog;
 import dev.parvi.testkit.shop.Order;
 import dev.parvi.testkit.shop.OrderClient;
 import dev.parvi.testkit.shop.OrderSteps;

@@ -2,8 +2,8 @@ package dev.parvi.persistence.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
+import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.KeySpelling;
-import dev.parvi.entity.ownership.Ownership;
 import dev.parvi.persistence.EntityListing.EntityPage;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;

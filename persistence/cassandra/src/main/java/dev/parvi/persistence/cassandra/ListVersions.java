@@ -1,6 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
-import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.core.lists.ListEntry;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;

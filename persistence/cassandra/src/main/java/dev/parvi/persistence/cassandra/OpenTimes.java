@@ -1,6 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
-import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.core.timers.Schedule.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -4,7 +4,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
-import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.core.timers.Schedule.Timer;
 import dev.parvi.persistence.cassandra.OpenTimes.Limit;
 import dev.parvi.persistence.cassandra.OpenTimes.Place;
 

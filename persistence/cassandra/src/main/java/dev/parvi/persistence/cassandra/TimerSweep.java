@@ -1,6 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
-import dev.parvi.entity.delivery.Schedule.Timer;
+import dev.parvi.core.timers.Schedule.Timer;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.TaskFailure;

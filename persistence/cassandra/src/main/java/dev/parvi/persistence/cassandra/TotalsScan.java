@@ -2,11 +2,11 @@ package dev.parvi.persistence.cassandra;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.google.protobuf.ByteString;
+import dev.parvi.core.lists.IndexTotals;
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.lists.ListRange;
+import dev.parvi.core.lists.TotalsPlan;
 import dev.parvi.entity.NotServing;
-import dev.parvi.entity.lists.IndexTotals;
-import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.entity.lists.ListRange;
-import dev.parvi.entity.lists.TotalsPlan;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.ListMerge.Position;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.parvi.persistence.cassandra;
 
-import dev.parvi.entity.ownership.Ownership;
-import dev.parvi.entity.ownership.Roster;
+import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.ownership.Roster;
 import java.util.concurrent.CompletableFuture;
 
 /**

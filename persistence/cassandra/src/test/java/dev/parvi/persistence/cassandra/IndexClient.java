@@ -4,8 +4,8 @@ import static dev.parvi.persistence.StoreClient.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.entity.lists.ListRange;
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.lists.ListRange;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;

@@ -13,7 +13,7 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.ReadFailureException;
 import com.google.protobuf.ByteString;
-import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.core.lists.ListEntry;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.cassandra.ListCql.Version;
 import java.time.Duration;

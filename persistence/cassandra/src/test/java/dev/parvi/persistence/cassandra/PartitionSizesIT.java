@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.parvi.entity.delivery.Schedule.Timer;
-import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.timers.Schedule.Timer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package dev.parvi.persistence.postgres;
 
-import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.core.lists.ListEntry;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

@@ -1,8 +1,8 @@
 package dev.parvi.persistence.postgres;
 
+import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.ownership.Roster;
 import dev.parvi.entity.OutcomeUnknown;
-import dev.parvi.entity.lists.ListEntry;
-import dev.parvi.entity.ownership.Roster;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventLog.Appended;

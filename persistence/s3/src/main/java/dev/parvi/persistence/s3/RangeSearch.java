@@ -1,7 +1,7 @@
 package dev.parvi.persistence.s3;
 
-import dev.parvi.persistence.transfer.BackupPlace;
-import dev.parvi.persistence.transfer.BackupPlace.Range;
+import dev.parvi.core.backup.BackupPlace;
+import dev.parvi.core.backup.BackupPlace.Range;
 import java.io.IOException;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.parvi.persistence.s3;
 
-import dev.parvi.persistence.transfer.TransferFailure;
+import dev.parvi.core.copy.TransferFailure;
 import dev.parvi.tasks.Daemons;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,6 +1,6 @@
 package dev.parvi.persistence.s3;
 
-import dev.parvi.persistence.transfer.TransferFailure;
+import dev.parvi.core.copy.TransferFailure;
 import java.util.regex.Pattern;
 
 /** A bucket, and the prefix of a backup's keys. The prefix is empty or ends with a slash. */

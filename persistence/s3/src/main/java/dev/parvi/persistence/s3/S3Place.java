@@ -1,6 +1,6 @@
 package dev.parvi.persistence.s3;
 
-import dev.parvi.persistence.transfer.BackupPlace;
+import dev.parvi.core.backup.BackupPlace;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.MessageDigest;

@@ -1,7 +1,7 @@
 package dev.parvi.persistence.s3;
 
 import com.typesafe.config.Config;
-import dev.parvi.persistence.transfer.BackupPlace;
+import dev.parvi.core.backup.BackupPlace;
 
 /** Opens backups at {@code s3://BUCKET/PATH}. */
 public final class S3Provider implements BackupPlace.Provider {

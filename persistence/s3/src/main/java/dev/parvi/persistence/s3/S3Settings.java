@@ -2,7 +2,7 @@ package dev.parvi.persistence.s3;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import dev.parvi.persistence.transfer.TransferFailure;
+import dev.parvi.core.copy.TransferFailure;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;

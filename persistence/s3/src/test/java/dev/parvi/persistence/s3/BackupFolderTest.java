@@ -1,7 +1,7 @@
 package dev.parvi.persistence.s3;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.persistence.transfer.BackupPlace;
+import dev.parvi.core.backup.BackupPlace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

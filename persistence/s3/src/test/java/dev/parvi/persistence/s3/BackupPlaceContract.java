@@ -3,8 +3,8 @@ package dev.parvi.persistence.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.persistence.transfer.BackupPlace;
-import dev.parvi.persistence.transfer.BackupPlace.Range;
+import dev.parvi.core.backup.BackupPlace;
+import dev.parvi.core.backup.BackupPlace.Range;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

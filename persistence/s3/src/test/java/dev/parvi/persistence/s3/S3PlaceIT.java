@@ -3,8 +3,8 @@ package dev.parvi.persistence.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import dev.parvi.persistence.transfer.BackupPlace;
-import dev.parvi.persistence.transfer.BackupPlace.Range;
+import dev.parvi.core.backup.BackupPlace;
+import dev.parvi.core.backup.BackupPlace.Range;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.backup.Backup;
+import dev.parvi.core.backup.BackupPlace;
+import dev.parvi.core.backup.Restore;
+import dev.parvi.core.copy.Progress;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.persistence.transfer.Backup;
-import dev.parvi.persistence.transfer.BackupPlace;
-import dev.parvi.persistence.transfer.Progress;
-import dev.parvi.persistence.transfer.Restore;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.JournalRecord;
 import java.io.IOException;

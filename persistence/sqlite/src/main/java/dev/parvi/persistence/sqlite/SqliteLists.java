@@ -1,6 +1,6 @@
 package dev.parvi.persistence.sqlite;
 
-import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.core.lists.ListEntry;
 import dev.parvi.persistence.sql.SqlReads;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

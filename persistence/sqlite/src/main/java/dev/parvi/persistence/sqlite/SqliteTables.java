@@ -1,7 +1,7 @@
 package dev.parvi.persistence.sqlite;
 
 import com.google.protobuf.ByteString;
-import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.core.lists.ListEntry;
 import dev.parvi.entity.util.BoundedMaps;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;

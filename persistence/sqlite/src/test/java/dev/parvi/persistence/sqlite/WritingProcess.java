@@ -3,7 +3,7 @@ package dev.parvi.persistence.sqlite;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import dev.parvi.entity.lists.ListEntry;
+import dev.parvi.core.lists.ListEntry;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Record;

@@ -3,6 +3,8 @@ package dev.parvi.runtime.command;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.code.EntityCatalog;
 import dev.parvi.runtime.code.UserCode;
+import dev.parvi.runtime.command.options.NodeOptions;
+import dev.parvi.runtime.command.options.StoreOptions;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.config.StartFailure;

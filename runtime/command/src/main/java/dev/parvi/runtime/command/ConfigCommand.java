@@ -2,6 +2,8 @@ package dev.parvi.runtime.command;
 
 import dev.parvi.runtime.code.EntityCatalog;
 import dev.parvi.runtime.code.UserCode;
+import dev.parvi.runtime.command.options.LogSetup;
+import dev.parvi.runtime.command.options.NodeOptions;
 import dev.parvi.runtime.config.LayeredSettings;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.management.Json;

@@ -1,6 +1,8 @@
 package dev.parvi.runtime.command;
 
 import dev.parvi.runtime.ask.LoadCommand;
+import dev.parvi.runtime.command.options.LogSetup;
+import dev.parvi.runtime.command.options.NodeOptions;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.config.StartFailure;

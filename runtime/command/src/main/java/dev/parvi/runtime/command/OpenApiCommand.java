@@ -3,6 +3,8 @@ package dev.parvi.runtime.command;
 import dev.parvi.runtime.Node;
 import dev.parvi.runtime.code.EntityCatalog;
 import dev.parvi.runtime.code.UserCode;
+import dev.parvi.runtime.command.options.EntityOptions;
+import dev.parvi.runtime.command.options.SettingsOptions;
 import dev.parvi.runtime.config.NodeSettings;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -1,16 +1,28 @@
 package dev.parvi.runtime.command;
 
-import dev.parvi.entity.text.Passwords;
 import dev.parvi.runtime.ConfigLayers;
 import dev.parvi.runtime.ask.CheckCommand;
 import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ExplainCommand;
 import dev.parvi.runtime.ask.RetentionCommand;
 import dev.parvi.runtime.ask.TopCommand;
+import dev.parvi.runtime.command.copy.BackupCommand;
+import dev.parvi.runtime.command.copy.DeleteAgainCommand;
+import dev.parvi.runtime.command.copy.ExportCommand;
+import dev.parvi.runtime.command.copy.FollowCommand;
+import dev.parvi.runtime.command.copy.ImportCommand;
+import dev.parvi.runtime.command.copy.LostCommand;
+import dev.parvi.runtime.command.copy.PromoteCommand;
+import dev.parvi.runtime.command.copy.RestoreCommand;
+import dev.parvi.runtime.command.inspect.HistoryCommand;
+import dev.parvi.runtime.command.inspect.InspectCommand;
+import dev.parvi.runtime.command.inspect.StoreCommand;
+import dev.parvi.runtime.command.inspect.VerifyCommand;
+import dev.parvi.runtime.command.options.ErrorLines;
+import dev.parvi.runtime.command.options.PathArguments;
+import dev.parvi.runtime.command.options.StandardOutput;
 import dev.parvi.runtime.config.Build;
 import dev.parvi.runtime.config.StartFailure;
-import java.io.PrintWriter;
-import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.LoggerFactory;
@@ -104,7 +116,7 @@ public final class Parvi {
         try {
             return commandLine(command).execute(arguments);
         } catch (Throwable fatal) {
-            printLine(new PrintWriter(System.err, false, Charset.defaultCharset()), "Unexpected error: " + fatal + ".");
+            ErrorLines.print("Unexpected error: " + fatal + ".");
             return StartFailure.Exit.FAULT.code();
         }
     }
@@ -146,29 +158,19 @@ public final class Parvi {
     private static int onWrongOption(ParameterException failure, String[] arguments) {
         var command = failure.getCommandLine();
         var sentence = String.valueOf(failure.getMessage()).lines().findFirst().orElse("Invalid command");
-        printLine(
+        ErrorLines.print(
                 command.getErr(), sentence + "; see " + command.getCommandSpec().qualifiedName() + " --help.");
         return StartFailure.Exit.USAGE.code();
     }
 
     private static int onFailure(Exception failure, CommandLine command) {
         if (failure instanceof StartFailure known) {
-            printLine(command.getErr(), known.sentence());
+            ErrorLines.print(command.getErr(), known.sentence());
             return known.exit().code();
         }
         LoggerFactory.getLogger(Parvi.class).error("Parvi failed", failure);
-        printLine(command.getErr(), "Unexpected error: " + failure + "; see the log for details.");
+        ErrorLines.print(command.getErr(), "Unexpected error: " + failure + "; see the log for details.");
         return StartFailure.Exit.FAULT.code();
-    }
-
-    /** Prints a warning about the command line, at a time when no log is set up. */
-    static void warn(String sentence) {
-        printLine(new PrintWriter(System.err, false, Charset.defaultCharset()), sentence);
-    }
-
-    private static void printLine(PrintWriter out, String sentence) {
-        out.println("parvi: " + Passwords.masked(sentence));
-        out.flush();
     }
 
     /** Reads the version and the commit from the jar. */

@@ -5,6 +5,8 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.http.rpc.RpcServices;
 import dev.parvi.runtime.code.EntityCatalog;
 import dev.parvi.runtime.code.UserCode;
+import dev.parvi.runtime.command.options.EntityOptions;
+import dev.parvi.runtime.command.options.SettingsOptions;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.parvi.runtime.project;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.http.HttpSettings;
+import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.runtime.Node;
 import dev.parvi.runtime.code.EntityCatalog;
 import dev.parvi.runtime.code.EntityJars;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.entity.delivery.DeliveryStore;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.servers.postgres.PostgresServer;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.entity.outcomes.OutcomeLog;
+import dev.parvi.core.outcomes.OutcomeLog;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.util.Generations;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
-import dev.parvi.persistence.delivery.StoreAdapter;
 import dev.parvi.protobuf.StoreRole;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -6,15 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.entity.ownership.Roster;
+import dev.parvi.core.copy.Seal;
+import dev.parvi.core.ownership.Roster;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
-import dev.parvi.persistence.transfer.Seal;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.runtime.ChildJvm;
 import dev.parvi.runtime.Node;
 import dev.parvi.runtime.code.EntityCatalog;
 import dev.parvi.runtime.code.UserCode;
+import dev.parvi.runtime.command.options.StoreOptions;
 import dev.parvi.runtime.membership.SoleWriter;
 import java.io.IOException;
 import java.io.PrintWriter;

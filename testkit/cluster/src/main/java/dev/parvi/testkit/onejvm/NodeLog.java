@@ -2,7 +2,7 @@ package dev.parvi.testkit.onejvm;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Layout;
-import dev.parvi.runtime.command.LogSetup;
+import dev.parvi.runtime.command.options.LogSetup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;

@@ -1,6 +1,11 @@
 package dev.parvi.testkit.drill;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.delivery.DeliveryClient;
+import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.delivery.DurableStep;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.timers.Schedule.Change;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
@@ -9,11 +14,6 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.delivery.DeliveryClient;
-import dev.parvi.entity.delivery.DeliveryContext;
-import dev.parvi.entity.delivery.DurableStep;
-import dev.parvi.entity.delivery.Schedule.Change;
-import dev.parvi.entity.outcomes.Logs;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;

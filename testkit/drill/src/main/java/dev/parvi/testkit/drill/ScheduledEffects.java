@@ -1,7 +1,7 @@
 package dev.parvi.testkit.drill;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.parvi.entity.delivery.Schedule.Change;
+import dev.parvi.core.timers.Schedule.Change;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.CommandEnvelope;
 import java.time.Duration;

@@ -1,0 +1,127 @@
+package dev.parvi.core.copy;
+
+import dev.parvi.core.schema.StoredCatalog;
+import dev.parvi.core.schema.StoredIndexes;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredRole;
+import dev.parvi.protobuf.ExportBlock;
+import dev.parvi.protobuf.ExportCut;
+import dev.parvi.protobuf.ExportHeader;
+import dev.parvi.protobuf.StoreRole;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+
+/**
+ * Stores the content of an export in another store. If the target has no entities with the prefix, its consumers continue where those of the source
+ * were. Appends are fenced, so an existing entity of the target is never overwritten. An interrupted import can be repeated: identical events are
+ * skipped, and different ones end it with {@link TransferFailure}.
+ */
+public final class Import {
+    private final EventStore target;
+    private final String prefix;
+    private final Progress progress;
+
+    /**
+     * @param prefix the start of the wanted ids; empty for all in the file
+     */
+    public Import(EventStore target, String prefix, Progress progress) {
+        this.target = target;
+        this.prefix = prefix;
+        this.progress = progress;
+    }
+
+    /** Throws {@link TransferFailure} if the file is damaged or incomplete, or if an entity differs. */
+    public Totals from(Path file) {
+        try {
+            return from(file.toString(), Files.newInputStream(file), Files.size(file));
+        } catch (NoSuchFileException missing) {
+            throw new TransferFailure("There is no file " + file, missing);
+        } catch (IOException failed) {
+            throw new TransferFailure(file + " cannot be read: " + failed.getMessage(), failed);
+        }
+    }
+
+    /**
+     * Imports from a stream, such as a pipe, and closes it.
+     *
+     * @param size the number of bytes; 0 if it is unknown
+     */
+    public Totals from(String name, InputStream stream, long size) throws IOException {
+        try (var in = ExportFile.Reader.begin(name, stream)) {
+            var header = in.next()
+                    .filter(ExportBlock::hasHeader)
+                    .orElseThrow(() -> interrupted(name))
+                    .getHeader();
+            var wanted = prefix.length() > header.getPrefix().length() ? prefix : header.getPrefix();
+            var role = begin(name, header, wanted);
+            // Before and after, because this process may be killed, and nodes may build indexes during the import.
+            StoredIndexes.invalidate(target);
+            try (var writer = new StoreWriter(target, prefix.isEmpty() ? wanted : prefix, !role.isPrimary())) {
+                if (!ExportFile.hasCut(header)) writer.expectFirstFormat();
+                StoredCatalog.add(target, header);
+                var cut = storeAll(name, in, size, writer);
+                writer.flush(true);
+                var isEmpty = writer.totals().equals(Totals.NONE);
+                if (!role.isPrimary() && isEmpty && !wanted.isEmpty())
+                    RoleChanges.store(
+                            target, role, role.role().toBuilder().clearKind().clearSource());
+                else if (!role.isPrimary() || ExportFile.hasCut(header) && writer.hasAppended())
+                    finish(role, cut, wanted);
+                return writer.totals();
+            } finally {
+                StoredIndexes.invalidate(target);
+            }
+        }
+    }
+
+    /** Returns the role during the import. Unless it only adds to existing entities, nodes cannot start before its end. */
+    private StoredRole begin(String name, ExportHeader header, String wanted) {
+        if (header.getIsBackup())
+            throw new TransferFailure(name + " is one file of a backup: give its folder to parvi restore");
+        var source = "the export of " + Instant.ofEpochMilli(header.getTimeMillis()) + " (" + header.getId() + ")"
+                + (wanted.isEmpty() ? "" : ", entities " + wanted);
+        var known = RoleChanges.read(target);
+        if (known.role().getKind() == StoreRole.Kind.RESTORING
+                && known.role().getSource().equals(source)) return known;
+        if (!known.isPrimary())
+            throw new TransferFailure("Nothing can be imported into this store, because " + RoleChanges.describe(known)
+                    + ": use an empty one, or see parvi promote --help");
+        if (!ExportFile.hasCut(header) || CopiedLogs.hasAny(target, wanted)) return known;
+        return RoleChanges.store(
+                target,
+                known,
+                known.role().toBuilder().setKind(StoreRole.Kind.RESTORING).setSource(source));
+    }
+
+    private ExportCut storeAll(String name, ExportFile.Reader in, long size, StoreWriter writer) throws IOException {
+        var cut = ExportCut.getDefaultInstance();
+        var isWhole = false;
+        for (var block = in.next(); block.isPresent(); block = in.next()) {
+            isWhole = block.get().hasFooter();
+            if (block.get().hasCut()) cut = block.get().getCut();
+            writer.store(block.get());
+            progress.on(writer.totals(), size > 0 ? (double) in.position() / size : -1);
+        }
+        writer.drain();
+        if (!isWhole) throw interrupted(name);
+        return cut;
+    }
+
+    private void finish(StoredRole role, ExportCut cut, String wanted) {
+        if (!role.isPrimary() && cut.getHasProgress()) StoreWriter.releaseConsumers(target, cut.getCatalog(), wanted);
+        var primary = RoleChanges.primary(role.role(), cut)
+                .setGeneration(RoleChanges.nextGeneration(role.role(), cut, InstantSource.system()))
+                .setLostSinceMillis(cut.getEarliestMillis());
+        RoleChanges.store(target, role, primary);
+    }
+
+    private static TransferFailure interrupted(String name) {
+        return new TransferFailure(
+                name + " is an interrupted export: all of it was processed, but it lacks the rest of the store");
+    }
+}

@@ -1,0 +1,201 @@
+package dev.parvi.core.copy;
+
+import com.google.protobuf.ByteString;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.OutcomeLog;
+import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.OwnEvents;
+import dev.parvi.persistence.EventLog.Append;
+import dev.parvi.persistence.EventLog.Appended;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStore.Record;
+import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.persistence.SnapshotLog.Snapshot;
+import dev.parvi.persistence.SnapshotLog.SnapshotRange;
+import dev.parvi.persistence.StoredEvents;
+import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.ExportedEvent;
+import dev.parvi.protobuf.ExportedEvents;
+import dev.parvi.protobuf.ExportedSnapshot;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Applies the blocks of an export to one entity of the target, in order. If the target already has the entity, it is changed only after a
+ * check that both histories agree. Not thread-safe.
+ */
+public final class ImportedEntity {
+    private static final int APPEND_EVENTS_MAX = 200;
+    private static final long APPEND_BYTES_MAX = 512 << 10;
+    private static final int SNAPSHOTS_KEPT = 2;
+    /** The writer of the placeholders that an earlier release, or a store that cannot skip, has appended for deleted events. */
+    private static final String FILLER = "parvi-import";
+
+    private final EventStore target;
+    private final String entity;
+    private final Runnable beforeAppend;
+    /** The head of the target's history. */
+    private long head = -1;
+
+    /** Whether the target's history is known to agree with the export. */
+    private boolean isSame;
+
+    /** The last revision read from the export, with its writer and record. */
+    private long reached;
+
+    private String writer = "";
+    private ByteString record = ByteString.EMPTY;
+    /** The export's events up to this revision were deleted. */
+    private long deleted;
+
+    private final List<Record> gathered = new ArrayList<>();
+    private long gatheredBytes;
+
+    /**
+     * @param isSame whether the target has no other history than that of the export
+     * @param beforeAppend called before each append, so not if the target has all events
+     */
+    ImportedEntity(EventStore target, String entity, boolean isSame, Runnable beforeAppend) {
+        this.isSame = isSame;
+        this.beforeAppend = beforeAppend;
+        this.target = target;
+        this.entity = entity;
+    }
+
+    /** Stores events from the change feed. Only a removal may leave a gap before them. Returns what the target has not had. */
+    Totals storeChanges(ExportedEvents run) {
+        readHead(run.toBuilder().setContinues(true).build());
+        if (run.getFirst() > head + 1 && !entity.startsWith(CopiedLogs.OWN)) {
+            var first = StoredEvents.record(
+                    new StoredEvent(entity, run.getFirst(), "", run.getEvents(0).getRecord()));
+            if (!first.getType().isEmpty() && !OwnEvents.needsNoPast(first))
+                throw new TransferFailure("The copy of " + entity + " lacks the events from revision " + (head + 1)
+                        + " to " + (run.getFirst() - 1));
+        }
+        var known = Math.max(head, run.getFirst() - 1);
+        var before = head;
+        store(run);
+        if (!isSame) requireSame(reached);
+        if (endsWithTombstone(run)) StoreRetries.get(() -> target.deleteSnapshots(entity, SnapshotRange.ALL));
+        var forgotten = lastOf(run).getForgotten();
+        if (forgotten > before)
+            StoreRetries.get(() -> target.deleteSnapshots(entity, SnapshotRange.upTo(forgotten - 1)));
+        return new Totals(before == 0 ? 1 : 0, Math.max(0, reached - known), 0);
+    }
+
+    public static boolean endsWithTombstone(ExportedEvents block) {
+        return CommandPipeline.isTombstone(lastOf(block));
+    }
+
+    /** Returns the last event of an entity in the block, or an empty one. */
+    public static EventRecord lastOf(ExportedEvents block) {
+        if (block.getEventsCount() == 0 || block.getEntity().startsWith(CopiedLogs.OWN))
+            return EventRecord.getDefaultInstance();
+        var last = block.getEvents(block.getEventsCount() - 1).getRecord();
+        return StoredEvents.record(new StoredEvent(block.getEntity(), 0, "", last));
+    }
+
+    /** The start of a history that this block continues was compared with the target's before. */
+    private void readHead(ExportedEvents first) {
+        if (head >= 0) return;
+        head = StoreRetries.get(() -> target.head(entity));
+        if (first.getContinues()) reached = Math.min(head, first.getFirst() - 1);
+        isSame |= head == 0 || reached > 0;
+    }
+
+    void store(ExportedEvents block) {
+        readHead(block);
+        if (block.getFirst() > reached + 1) addDeleted(block.getFirst() - 1);
+        writer = "";
+        for (var event : block.getEventsList()) add(event);
+        flush();
+        if (block.getEnds() && !isSame) requireSame(reached);
+        // If the target has later events, it needs no snapshot of the export, and may have deleted the events that the
+        // snapshot contains.
+        if (block.hasSnapshot() && head == reached) save(block.getSnapshot());
+    }
+
+    private void add(ExportedEvent event) {
+        if (!event.getWriter().isEmpty() && !event.getWriter().equals(writer)) {
+            flush();
+            writer = event.getWriter();
+        }
+        reached++;
+        record = withoutIntent(new StoredEvent(entity, reached, writer, event.getRecord()));
+        if (reached > head) gather(new StoredEvent(entity, reached, writer, record).toRecord());
+        else if (reached == head && !isSame) requireSame(head);
+    }
+
+    private static ByteString withoutIntent(StoredEvent event) {
+        if (!event.entity().startsWith(OutcomeLog.PREFIX) || event.record().isEmpty()) return event.record();
+        var entry = new Logs.Entry(event.entity(), event.revision(), StoredEvents.require(event));
+        return StoredEvents.toRecord(OutcomeLog.withoutIntent(entry)).bytes();
+    }
+
+    private void gather(Record next) {
+        var bytes = next.bytes().size();
+        if (gathered.size() >= APPEND_EVENTS_MAX || gatheredBytes + bytes > APPEND_BYTES_MAX) flush();
+        gathered.add(next);
+        gatheredBytes += bytes;
+    }
+
+    private void flush() {
+        if (gathered.isEmpty()) return;
+        append(writer, gathered);
+        gathered.clear();
+        gatheredBytes = 0;
+    }
+
+    private void append(String by, List<Record> records) {
+        beforeAppend.run();
+        var append = new Append(entity, head, by, records);
+        var result = StoreRetries.get(() -> target.append(append));
+        if (!(result instanceof Appended))
+            throw new TransferFailure("Another writer has changed " + entity + " in the target during the import");
+        head = append.lastRevision();
+    }
+
+    /** Revisions are never reused, so the target skips those of deleted events. */
+    private void addDeleted(long revision) {
+        writer = FILLER;
+        record = ByteString.EMPTY;
+        deleted = revision;
+        reached = revision;
+        if (!isSame && head <= revision) requireSame(head);
+        if (head < revision) {
+            beforeAppend.run();
+            StoreRetries.get(() -> target.skipTo(entity, revision));
+            head = revision;
+        }
+        if (isSame) delete();
+    }
+
+    private void delete() {
+        if (deleted > 0) StoreRetries.get(() -> target.deleteTo(entity, deleted));
+    }
+
+    /**
+     * Histories that agree at one revision also agree before it, because every writer has seen all earlier events. Events that the target
+     * has deleted cannot be compared, and need no protection.
+     */
+    private void requireSame(long revision) {
+        var there = StoreRetries.event(target, entity, revision);
+        if (there.isPresent() && writer.equals(FILLER) && !there.get().writer().equals(FILLER))
+            throw new TransferFailure("The export no longer has the events that the target has of " + entity
+                    + ", so they cannot be compared. It was not changed; import into an empty store");
+        if (there.isPresent()
+                && !(there.get().writer().equals(writer)
+                        && withoutIntent(there.get()).equals(record)))
+            throw new TransferFailure("The target has another " + entity + ": its event at revision " + revision
+                    + " differs. It was not changed; import into a store without this entity");
+        isSame = true;
+        delete();
+    }
+
+    private void save(ExportedSnapshot snapshot) {
+        var time = Instant.ofEpochMilli(snapshot.getTimeMillis());
+        var stored = new Snapshot(entity, snapshot.getRevision(), snapshot.getWriter(), time, snapshot.getRecord());
+        StoreRetries.get(() -> target.save(stored, SNAPSHOTS_KEPT));
+    }
+}

@@ -1,0 +1,257 @@
+package dev.parvi.core.copy;
+
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Workers;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.core.timers.Schedule.Timer;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.ConsumerCatalog;
+import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.DeclaredConsumer;
+import dev.parvi.protobuf.ExportBlock;
+import dev.parvi.protobuf.ExportedProgress;
+import dev.parvi.protobuf.ExportedTimer;
+import dev.parvi.protobuf.ExportedTimers;
+import dev.parvi.protobuf.RevisionRange;
+import dev.parvi.protobuf.TimersChanged;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the timers of consumers, and their positions in a form that any store can use. After its first call, it writes only what has changed. Not
+ * thread-safe.
+ */
+final class ProgressReader {
+    private static final int PAGE = 500;
+    private static final int BLOCK_RANGES = 2_000;
+
+    private static final int BLOCK_BYTES = 4 << 20;
+
+    /** The backlog of a worker that is far behind is read during several cuts, which have its previous position. */
+    private static final long SCAN_NANOS = Duration.ofMillis(500).toNanos();
+
+    private static final int SCAN_FACTOR_MAX = 8;
+
+    /** Sent timers leave the copy only when all are read again. This happens after as many changes as there were timers, and at least these. */
+    private static final int CHANGES_MIN = 10_000;
+
+    private final EventStore store;
+    private final StoreAdapter logs;
+    private final Consumer<ExportBlock> out;
+    private final Map<String, Source> sources = new HashMap<>();
+
+    ProgressReader(EventStore store, Consumer<ExportBlock> out) {
+        this.store = store;
+        this.logs = new StoreAdapter(store);
+        this.out = out;
+    }
+
+    /** Reads the positions that have changed, and writes the timers that belong to them. Call it before the feed is read to a cut. */
+    void readPositions(ConsumerCatalog consumers, String prefix) {
+        for (var consumer : consumers.getConsumersList()) {
+            var type = consumer.getEntityType();
+            if (type.isEmpty() || !EntityName.prefixOf(type).startsWith(prefix)) continue;
+            for (var quarter : Workers.quarters())
+                if (read(consumer, quarter).isDivided) Workers.partsOf(quarter).forEach(part -> read(consumer, part));
+        }
+    }
+
+    private Source read(DeclaredConsumer consumer, int worker) {
+        var source = sources.computeIfAbsent(consumer.getName() + "/" + worker, first -> new Source(consumer, worker));
+        source.read();
+        return source;
+    }
+
+    /** Makes the next cut contain all positions, however long that takes. */
+    void repeat() {
+        sources.values().forEach(source -> source.isRequired = true);
+    }
+
+    /** Writes the positions with the events after their cursors. Call it after the feed is read to the cut, so that it finds all of them. */
+    void writeBacklogs() {
+        for (var source : sources.values())
+            if (source.scan != null && source.scan.writeIfComplete()) source.scan = null;
+    }
+
+    /** One worker of the source. */
+    private final class Source {
+        private final String consumer;
+        private final String type;
+        private final int worker;
+        private final PositionLog log;
+
+        /** The revision of the position that was read last; 0 before the first. */
+        private long known;
+
+        private boolean isRequired = true;
+        private boolean isDivided;
+        private long changesLeft;
+        private @Nullable Scan scan;
+
+        private Source(DeclaredConsumer consumer, int worker) {
+            this.consumer = consumer.getName();
+            this.type = consumer.getEntityType();
+            this.worker = worker;
+            this.log = new PositionLog(logs, consumer.getName(), worker);
+        }
+
+        private void read() {
+            if ((scan != null || isDivided) && !isRequired) return;
+            var position = StoreRetries.get(log::read);
+            if (position.isEmpty() || log.positionRevision() == known && !isRequired) return;
+            isDivided = Positions.isDivided(position);
+            // A quarter removes its timers after its division, which may have happened while they were read.
+            if (!isDivided && writeTimers() && !Workers.isPart(worker))
+                isDivided = StoreRetries.get(() -> new Positions(logs).isDivided(consumer, worker));
+            known = log.positionRevision();
+            scan = new Scan(isDivided ? Positions.DIVIDED : position.get());
+        }
+
+        /** Returns whether any timers had to be read. */
+        private boolean writeTimers() {
+            var changed = known == 0 ? null : changedTimers();
+            if (changed == null || changed.size() > changesLeft) writeAllTimers();
+            else writeTimersOf(List.copyOf(changed));
+            return changed == null || !changed.isEmpty();
+        }
+
+        /** Returns the entities whose timers have changed since the known position, or null if the log does not have them all. */
+        private @Nullable Set<String> changedTimers() {
+            var entities = new LinkedHashSet<String>();
+            var next = known + 1;
+            while (next < log.positionRevision()) {
+                var from = next;
+                var entries = StoreRetries.get(() -> logs.read(log.name(), from, log.positionRevision() - 1, PAGE));
+                if (entries.isEmpty() || entries.get(0).revision() != from) return null;
+                for (var entry : entries) {
+                    if (!entry.has(TimersChanged.getDefaultInstance())) continue;
+                    var names =
+                            entry.payload(TimersChanged.getDefaultInstance()).getEntitiesList();
+                    if (names.isEmpty()) return null;
+                    entities.addAll(names);
+                }
+                next += entries.size();
+            }
+            return entities;
+        }
+
+        private void writeAllTimers() {
+            changesLeft = CHANGES_MIN;
+            List<Timer> page = List.of();
+            do {
+                var after = page.isEmpty() ? null : page.get(page.size() - 1);
+                page = StoreRetries.get(() -> store.timers().page(log.name(), after, PAGE));
+                write(timers().setReplacesAll(after == null), page);
+                changesLeft += page.size();
+            } while (page.size() == PAGE);
+        }
+
+        private void writeTimersOf(List<String> entities) {
+            changesLeft -= entities.size();
+            for (var part : StoreRetries.inParts(entities)) {
+                var found = StoreRetries.all(part, entity -> store.timers().of(log.name(), entity));
+                write(
+                        timers().addAllReplaced(part),
+                        found.stream().flatMap(List::stream).toList());
+            }
+        }
+
+        private void write(ExportedTimers.Builder block, List<Timer> timers) {
+            var bytes = 0L;
+            for (var timer : timers) {
+                if (bytes > BLOCK_BYTES) {
+                    out.accept(ExportBlock.newBuilder().setTimers(block).build());
+                    block.clearReplacesAll().clearReplaced().clearTimers();
+                    bytes = 0;
+                }
+                bytes += timer.command().size();
+                block.addTimers(ExportedTimer.newBuilder()
+                        .setEntity(timer.entity())
+                        .setName(timer.name())
+                        .setRevision(timer.revision())
+                        .setTimeMillis(timer.timeMillis())
+                        .setCommand(timer.command()));
+            }
+            out.accept(ExportBlock.newBuilder().setTimers(block).build());
+        }
+
+        private ExportedTimers.Builder timers() {
+            return ExportedTimers.newBuilder()
+                    .setConsumer(consumer)
+                    .setWorker(worker)
+                    .setEntityType(type);
+        }
+
+        private ExportedProgress.Builder progress() {
+            return ExportedProgress.newBuilder()
+                    .setConsumer(consumer)
+                    .setWorker(worker)
+                    .setEntityType(type);
+        }
+
+        /** Finds the first unhandled revision of each entity after one position. */
+        private final class Scan {
+            private final ConsumerPosition.Builder position;
+            private final boolean isAtStart;
+            private final Map<String, Long> backlog = new LinkedHashMap<>();
+            private String cursor;
+            private int cuts;
+
+            Scan(ConsumerPosition stored) {
+                position = stored.toBuilder().clearCursor();
+                cursor = stored.getCursor();
+                isAtStart = cursor.isEmpty();
+                if (!isDivided && StoreRetries.get(() -> new Positions(logs).isImported(type)))
+                    position.setStopped(Positions.IMPORTED);
+            }
+
+            /** Continues for a time, and writes the position if it reaches the end of the feed. Returns whether it has. */
+            boolean writeIfComplete() {
+                var endNanos = System.nanoTime() + SCAN_NANOS * Math.min(++cuts, SCAN_FACTOR_MAX);
+                while (!isAtStart && position.getStopped().isEmpty() && readPage())
+                    if (!isRequired && System.nanoTime() - endNanos > 0) return false;
+                write();
+                isRequired = false;
+                return true;
+            }
+
+            /** Returns whether there are more events. */
+            private boolean readPage() {
+                try {
+                    var page = StoreRetries.get(() -> logs.feed(worker, type, cursor, PAGE));
+                    page.events().forEach(event -> backlog.merge(event.log(), event.revision(), Math::min));
+                    page.damaged().forEach(event -> backlog.merge(event.log(), event.revision(), Math::min));
+                    cursor = page.next();
+                    return !page.isLast();
+                } catch (DeliveryStore.CursorLost lost) {
+                    position.setStopped(Positions.lost(lost));
+                    return false;
+                }
+            }
+
+            private void write() {
+                var block = progress().setPosition(position).setAtStart(isAtStart);
+                for (var unhandled : backlog.entrySet()) {
+                    if (block.getBacklogCount() == BLOCK_RANGES) {
+                        out.accept(ExportBlock.newBuilder().setProgress(block).build());
+                        block = progress();
+                    }
+                    block.addBacklog(RevisionRange.newBuilder()
+                            .setEntity(unhandled.getKey())
+                            .setFirst(unhandled.getValue()));
+                }
+                out.accept(ExportBlock.newBuilder().setProgress(block).build());
+            }
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package dev.parvi.core.copy;
+
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.schema.StoredIndexes;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredRole;
+import dev.parvi.protobuf.ExportCut;
+import dev.parvi.protobuf.StoreRole;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a store a primary. Call {@link #begin}, become the only writer of the store, and then call one of the other methods. All can be repeated. */
+public final class Promotion {
+    /** The round after the seal takes about as long as the one before it, and clients wait for it. */
+    private static final Duration ROUND_MAX = Duration.ofMinutes(1);
+
+    private static final int ROUNDS_MAX = 4;
+
+    private final EventStore store;
+    private final Progress progress;
+    private final InstantSource clock;
+
+    public Promotion(EventStore store, Progress progress, InstantSource clock) {
+        this.store = store;
+        this.progress = progress;
+        this.clock = clock;
+    }
+
+    /**
+     * Stops the process that follows into a standby, and opens a sealed store. Throws {@link TransferFailure}, and changes nothing, if the store cannot
+     * be promoted.
+     *
+     * @param source the primary for a planned switchover; null for a forced promotion
+     */
+    public void begin(@Nullable EventStore source) {
+        while (true) {
+            var known = RoleChanges.read(store);
+            if (source != null) Standby.requireStandbyOf(RoleChanges.ofSource(source), known);
+            if (!known.isPrimary() && known.role().getRestoredFile() > 0)
+                throw new TransferFailure("The store has no complete state, because " + RoleChanges.describe(known)
+                        + ": repeat parvi restore");
+            if (!known.isStandby()) {
+                // Nodes that start as soon as the seal is gone must not continue the generation of its successor.
+                if (!Seal.successorOf(store).isEmpty()) force();
+                Seal.remove(store);
+                return;
+            }
+            if (!known.role().hasCut())
+                throw new TransferFailure(
+                        "The standby has not finished its first copy: let parvi follow run until it reports a cut");
+            var promoting =
+                    known.role().toBuilder().setKind(StoreRole.Kind.PROMOTING).build();
+            if (StoreRetries.get(() -> known.replace(store, promoting)).isPresent()) break;
+        }
+        Seal.removeCopier(store);
+    }
+
+    /**
+     * Seals the primary, copies the rest of it, and takes its place. Nothing is lost.
+     *
+     * @param url the location of the standby, for messages of the old nodes
+     * @param onSealing is called when the primary stops serving
+     */
+    public void switchOver(EventStore source, String url, Runnable onSealing) {
+        try (var standby = new Standby(source, store, progress, clock)) {
+            catchUp(standby);
+            onSealing.run();
+            seal(source, url);
+            standby.finish();
+        }
+        var known = RoleChanges.read(store);
+        finish(known, RoleChanges.primary(known.role(), known.role().getCut()));
+    }
+
+    /**
+     * Seals the primary of this standby. Throws {@link TransferFailure} if it is another store, or another standby has sealed it.
+     *
+     * @param url the location of the standby, for messages of the old nodes
+     */
+    public void seal(EventStore source, String url) {
+        var own = RoleChanges.read(store).role();
+        if (!RoleChanges.read(source).role().getId().equals(own.getSourceId()))
+            throw new TransferFailure("The source is not the store that the standby has followed");
+        var mark =
+                " (" + own.getId().substring(RoleChanges.familyOf(own.getId()).length()) + ")";
+        var successor = Seal.apply(source, url + mark);
+        if (!successor.endsWith(mark) && !successor.equals(Seal.UNNAMED))
+            throw new ContinuousCopy.Conflict("Another standby has taken the place of the primary: " + successor
+                    + ". If that one is lost too, use --force --from \"\"");
+    }
+
+    /** After a failure, the primary still serves, so the store is a standby again. */
+    private void catchUp(Standby standby) {
+        try {
+            for (var round = 1; ; round++) {
+                var begunNanos = System.nanoTime();
+                standby.repeatPositions();
+                standby.advance();
+                var spent = Duration.ofNanos(System.nanoTime() - begunNanos);
+                if (spent.compareTo(round < ROUNDS_MAX ? DeliveryStore.FEED_DELAY_MAX : ROUND_MAX) < 0) return;
+                if (round == ROUNDS_MAX)
+                    throw new TransferFailure("The primary is not sealed, because the last step would take about "
+                            + spent.toSeconds() + " s: let parvi follow and the consumers catch up");
+            }
+        } catch (RuntimeException failure) {
+            var known = RoleChanges.read(store);
+            RoleChanges.store(store, known, known.role().toBuilder().setKind(StoreRole.Kind.FOLLOWING));
+            throw failure;
+        }
+    }
+
+    /**
+     * Starts a new generation from what the store has: the last cut of a standby, or all of any other store. Returns the time since which commands may
+     * be lost, if it is known.
+     */
+    public Optional<Instant> force() {
+        var known = RoleChanges.read(store);
+        var cut = known.isStandby() ? known.role().getCut() : ExportCut.getDefaultInstance();
+        try (var writer = new StoreWriter(store, "", true)) {
+            Standby.apply(store, known.role(), writer, true);
+        }
+        var primary = RoleChanges.primary(known.role(), cut)
+                .setGeneration(RoleChanges.nextGeneration(known.role(), cut, clock))
+                .setLostSinceMillis(cut.getEarliestMillis());
+        // The store may be a copy that the database's own tools have made, and must not be taken for its original.
+        if (!known.isStandby() && !primary.getId().isEmpty()) primary.setId(RoleChanges.idAfter(primary.getId()));
+        finish(known, primary);
+        return known.isStandby() ? Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis())) : Optional.empty();
+    }
+
+    /** Nodes build the indexes again, because a copy has none, and those of a restored database may be newer than its events. */
+    private void finish(StoredRole known, StoreRole.Builder primary) {
+        StoredIndexes.invalidate(store);
+        if (known.isStandby() && known.role().getCut().getHasProgress())
+            StoreWriter.releaseConsumers(store, StoreRetries.catalog(store), "");
+        RoleChanges.store(store, known, primary);
+    }
+}

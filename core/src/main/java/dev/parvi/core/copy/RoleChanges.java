@@ -1,0 +1,68 @@
+package dev.parvi.core.copy;
+
+import dev.parvi.entity.util.Generations;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredRole;
+import dev.parvi.protobuf.ExportCut;
+import dev.parvi.protobuf.StoreRole;
+import java.time.InstantSource;
+import java.util.UUID;
+
+/** Changes the {@link StoredRole} of a store, and waits for it. */
+public final class RoleChanges {
+    private RoleChanges() {}
+
+    public static StoredRole read(EventStore store) {
+        return StoreRetries.get(() -> StoredRole.read(store));
+    }
+
+    /** Throws {@link TransferFailure} if another process has changed the role since it was read. */
+    public static StoredRole store(EventStore store, StoredRole known, StoreRole.Builder next) {
+        var role = next.build();
+        return StoreRetries.get(() -> known.replace(store, role))
+                .orElseThrow(() -> new TransferFailure("Another process has promoted or restored the store meanwhile"));
+    }
+
+    /** Returns the role of a primary that is to be copied for a long time. Gives the store an id if it has none. */
+    public static StoreRole ofSource(EventStore store) {
+        while (true) {
+            var known = read(store);
+            if (!known.isPrimary()) throw new TransferFailure("The source is not a primary: " + describe(known));
+            if (!known.role().getId().isEmpty()) return known.role();
+            var named = known.role().toBuilder()
+                    .setId(idAfter(UUID.randomUUID() + "/"))
+                    .build();
+            var unused = StoreRetries.get(() -> known.replace(store, named));
+        }
+    }
+
+    /** Returns a new id for a copy of the store with this id. */
+    public static String idAfter(String source) {
+        return familyOf(source) + UUID.randomUUID();
+    }
+
+    /** Returns the part of an id that a store shares with its copies. */
+    public static String familyOf(String id) {
+        return id.substring(0, id.indexOf('/') + 1);
+    }
+
+    /** Returns the generation that follows that of a store and of the source that was copied to it. */
+    public static long nextGeneration(StoreRole role, ExportCut cut, InstantSource clock) {
+        return Generations.next(Math.max(role.getGeneration(), cut.getGeneration()), clock.instant());
+    }
+
+    /** Returns the role after a copy, without its bookkeeping. */
+    public static StoreRole.Builder primary(StoreRole role, ExportCut cut) {
+        return StoreRole.newBuilder()
+                .setId(role.getId())
+                .setGeneration(role.getGeneration())
+                .setCut(cut.toBuilder().clearCatalog());
+    }
+
+    public static String describe(StoredRole known) {
+        if (known.isPrimary()) return "it is a primary";
+        return known.isStandby()
+                ? "it is a standby of " + known.role().getSource()
+                : "it has an unfinished copy of " + known.role().getSource();
+    }
+}

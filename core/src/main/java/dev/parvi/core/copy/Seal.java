@@ -1,0 +1,68 @@
+package dev.parvi.core.copy;
+
+import dev.parvi.core.ownership.Roster;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.persistence.EventStore;
+import java.util.function.Predicate;
+
+/** Closes a store for all nodes, including frozen ones, through its {@link Roster}. */
+public final class Seal {
+    /** The successor of a store that an operator has sealed. */
+    public static final String UNNAMED = "another store";
+
+    private Seal() {}
+
+    /** Returns the store that has replaced this one, or an empty string if it is not sealed. */
+    public static String successorOf(EventStore store) {
+        return roster(store).successor();
+    }
+
+    public static void requireOpen(EventStore store) {
+        var successor = successorOf(store);
+        if (!successor.isEmpty())
+            throw new ContinuousCopy.Conflict("The store is sealed, and its data has moved to " + successor);
+    }
+
+    /** Seals the store, unless it is sealed. Returns its successor when no node can acknowledge anything in it any more. */
+    public static String apply(EventStore store, String successor) {
+        var before = removeAll(store, roster -> roster.successor().isEmpty(), successor);
+        awaitLeases();
+        return before.successor().isEmpty() ? successor : before.successor();
+    }
+
+    /** Opens a sealed store for nodes again. */
+    static void remove(EventStore store) {
+        removeAll(store, roster -> !roster.successor().isEmpty(), "");
+    }
+
+    /** Stops the process that copies into the store, even if it is frozen. Nodes are not affected. */
+    static void removeCopier(EventStore store) {
+        Predicate<Roster> hasCopier =
+                roster -> !roster.ids().isEmpty() && roster.list().getCluster().isEmpty();
+        if (hasCopier.test(removeAll(store, hasCopier, ""))) awaitLeases();
+    }
+
+    /** Returns the roster that was replaced, or needed no change. */
+    private static Roster removeAll(EventStore store, Predicate<Roster> isNeeded, String successor) {
+        while (true) {
+            var roster = roster(store);
+            if (!isNeeded.test(roster)
+                    || StoreRetries.get(
+                            () -> roster.removeAll(new StoreAdapter(store), successor, System.currentTimeMillis())))
+                return roster;
+        }
+    }
+
+    private static Roster roster(EventStore store) {
+        return StoreRetries.get(() -> Roster.NONE.refresh(new StoreAdapter(store)));
+    }
+
+    private static void awaitLeases() {
+        try {
+            Thread.sleep(Roster.LEASE_MAX.toMillis());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new TransferFailure("It was interrupted", interrupted);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package dev.parvi.core.copy;
+
+import com.google.protobuf.ByteString;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.persistence.EventLog.Append;
+import dev.parvi.persistence.EventLog.Appended;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredEvents;
+import dev.parvi.protobuf.ExportBlock;
+import dev.parvi.protobuf.SpooledBytes;
+import dev.parvi.protobuf.StoreRole;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the blocks of a standby's next cut in the standby itself. They are applied only when they are complete, so a standby that is interrupted can
+ * reach the cut without its primary. Not thread-safe.
+ */
+final class Spool {
+    static final String LOG = ".following";
+
+    private static final int PART_BYTES = 256 << 10;
+
+    private final EventStore store;
+    private final ByteArrayOutputStream part = new ByteArrayOutputStream();
+    private final long first;
+    private long head;
+    private ExportFile.@Nullable Writer file;
+
+    /** Begins a cut after whatever an interrupted one has left. */
+    Spool(EventStore store) {
+        this.store = store;
+        this.head = StoreRetries.get(() -> store.recover(LOG));
+        this.first = head + 1;
+    }
+
+    void write(ExportBlock block) {
+        if (file == null) file = ExportFile.Writer.begin(part);
+        file.write(block);
+        if (part.size() >= PART_BYTES) flush();
+    }
+
+    /** Stores the rest, and enters the place of the blocks in the role. */
+    StoreRole.Builder finish(StoreRole.Builder role) {
+        flush();
+        return role.setSpooledFirst(first).setSpooledLast(head);
+    }
+
+    private void flush() {
+        if (file != null) file.flush();
+        var bytes = part.toByteArray();
+        part.reset();
+        for (var at = 0; at < bytes.length; at += PART_BYTES) {
+            var data = SpooledBytes.newBuilder()
+                    .setData(ByteString.copyFrom(bytes, at, Math.min(PART_BYTES, bytes.length - at)));
+            var append = new Append(
+                    LOG,
+                    head++,
+                    UUID.randomUUID().toString(),
+                    List.of(StoredEvents.toRecord(data.build(), Instant.EPOCH)));
+            if (!(StoreRetries.get(() -> store.append(append)) instanceof Appended))
+                throw new TransferFailure("Another process writes to the standby");
+        }
+    }
+
+    /** Passes the blocks that the role names to the consumer. Returns false if there are none, or they are removed. */
+    static boolean replay(EventStore store, StoreRole role, Consumer<ExportBlock> onBlock) {
+        if (role.getSpooledLast() < Math.max(1, role.getSpooledFirst())
+                || StoreRetries.event(store, LOG, role.getSpooledFirst()).isEmpty()) return false;
+        var parts = LongStream.rangeClosed(role.getSpooledFirst(), role.getSpooledLast())
+                .iterator();
+        var stream = new SequenceInputStream(new Enumeration<InputStream>() {
+            @Override
+            public boolean hasMoreElements() {
+                return parts.hasNext();
+            }
+
+            @Override
+            public InputStream nextElement() {
+                return read(store, parts.nextLong());
+            }
+        });
+        try {
+            // Closing the stream would read all its parts.
+            var in = ExportFile.Reader.begin("The last cut in the standby", stream);
+            for (var block = in.next(); block.isPresent(); block = in.next()) onBlock.accept(block.get());
+            return true;
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    private static InputStream read(EventStore store, long revision) {
+        var event = StoreRetries.event(store, LOG, revision)
+                .orElseThrow(() -> new TransferFailure("Another process has applied the cut in the standby"));
+        return new Logs.Entry(LOG, revision, StoredEvents.require(event))
+                .payload(SpooledBytes.getDefaultInstance())
+                .getData()
+                .newInput();
+    }
+
+    /** Records that the blocks are applied. */
+    static void remove(EventStore store, StoreRole role) {
+        StoreRetries.get(() -> store.deleteTo(LOG, role.getSpooledLast()));
+    }
+}

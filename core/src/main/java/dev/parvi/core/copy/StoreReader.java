@@ -1,0 +1,178 @@
+package dev.parvi.core.copy;
+
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStore.FeedPage;
+import dev.parvi.persistence.EventStore.LostCursor;
+import dev.parvi.persistence.EventStore.Slices;
+import dev.parvi.persistence.StoredRole;
+import dev.parvi.protobuf.ExportBlock;
+import dev.parvi.protobuf.ExportCheckpoint;
+import dev.parvi.protobuf.ExportCut;
+import dev.parvi.protobuf.ExportHeader;
+import dev.parvi.protobuf.ExportedEvent;
+import dev.parvi.protobuf.ExportedEvents;
+import java.time.InstantSource;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a store as a sequence of blocks, while its nodes keep running: the histories of all entities, and then the changes from cut to cut. The
+ * package description explains why the blocks up to a cut are the store at one moment. Only {@link #checkpoint} is thread-safe.
+ */
+public final class StoreReader implements AutoCloseable {
+    private static final int PAGE = 500;
+    private static final int FEED_PAGE = 5_000;
+    private static final int ROUNDS_MAX = 3;
+
+    private final EventStore store;
+    private final String prefix;
+    private final Consumer<ExportBlock> out;
+    private final Tally tally;
+    private final InstantSource clock;
+    private final WorkerPool workers = new WorkerPool("parvi-copy");
+    private ProgressReader progress;
+    private ChangeBlocks changes;
+    private @Nullable ExportHeader catalog;
+    private volatile ExportCheckpoint checkpoint;
+
+    /**
+     * @param prefix the start of the wanted ids; empty for all
+     * @param out receives the blocks, from several threads
+     * @param from where to continue: {@link #start} or an earlier {@link #checkpoint}
+     */
+    public StoreReader(
+            EventStore store,
+            String prefix,
+            Consumer<ExportBlock> out,
+            Progress progress,
+            InstantSource clock,
+            ExportCheckpoint from) {
+        this.store = store;
+        this.prefix = prefix;
+        this.out = out;
+        this.tally = new Tally(progress, Totals.of(from.getTotals()));
+        this.clock = clock;
+        this.checkpoint = from;
+        this.progress = new ProgressReader(store, out);
+        this.changes = new ChangeBlocks(store, out);
+    }
+
+    /** Returns the checkpoint of a new copy. Its feed begins before its listing, so that nothing falls between them. */
+    public static ExportCheckpoint start(EventStore store, String prefix) {
+        return ExportCheckpoint.newBuilder()
+                .setFeedCursor(StoreRetries.get(store::feedEnd))
+                .setListingsLeft(prefix.isEmpty() ? 1 : 2)
+                .build();
+    }
+
+    /** Returns where another reader can continue after the blocks that are written so far. */
+    public ExportCheckpoint checkpoint() {
+        return checkpoint;
+    }
+
+    Totals totals() {
+        return tally.totals();
+    }
+
+    public boolean isListing() {
+        return checkpoint.getListingsLeft() > 0;
+    }
+
+    /** Lists the whole store again. The later blocks then need no earlier one. */
+    public void listAgain() {
+        checkpoint = checkpoint.toBuilder().setListingsLeft(1).clearCursor().build();
+        progress = new ProgressReader(store, out);
+        changes = new ChangeBlocks(store, out);
+        catalog = null;
+    }
+
+    /** Makes the next cut contain all positions, even if they have not changed or take long. */
+    void repeatPositions() {
+        progress.repeat();
+    }
+
+    /** Writes the histories of the next page of the listing. */
+    public void listPage() {
+        var at = checkpoint;
+        var listed = !prefix.isEmpty() && at.getListingsLeft() == 1 ? CopiedLogs.OWN : prefix;
+        var page = StoreRetries.get(() -> store.entities(listed, at.getCursor(), PAGE));
+        workers.forEach(page.entities(), extent -> {
+            if (CopiedLogs.isCopied(extent.entity(), prefix)) new HistoryReader(store, extent, out, tally).write();
+        });
+        checkpoint = at.toBuilder()
+                .setCursor(page.next())
+                .setListingsLeft(at.getListingsLeft() - (page.next().isEmpty() ? 1 : 0))
+                .setTotals(tally.totals().toStored())
+                .build();
+    }
+
+    /**
+     * Writes everything up to a cut, and returns it. Throws {@link LostCursor} if the store is not the one that was read so far.
+     *
+     * <p>A purge removes outcomes that a position from before the purge still needs, and appends what remains of them. It begins long enough after
+     * them that a quick round has read them first. After a slow round, the next one reads what the purge has appended.
+     */
+    public ExportCut cut() {
+        var before = catalog;
+        for (var round = 1; ; round++) {
+            var begunNanos = System.nanoTime();
+            var cut = ExportCut.newBuilder().setEarliestMillis(clock.millis());
+            var current = StoreRetries.catalog(store);
+            progress.readPositions(current.getConsumers(), prefix);
+            StoreRetries.get(store::awaitFeed);
+            readFeed();
+            cut.setLatestMillis(clock.millis());
+            var isQuick = System.nanoTime() - begunNanos < DeliveryStore.FEED_DELAY_MAX.toNanos();
+            progress.writeBacklogs();
+            if (!isQuick && round < ROUNDS_MAX) continue;
+            // A release may have started during the round, and stored events of its schemas.
+            catalog = StoreRetries.catalog(store);
+            if (before == null || !catalog.equals(before)) cut.setCatalog(catalog);
+            return cut.setHasProgress(current.getConsumers().getReleasesCount() > 0)
+                    .setGeneration(StoreRetries.get(() -> StoredRole.read(store))
+                            .role()
+                            .getGeneration())
+                    .build();
+        }
+    }
+
+    private void readFeed() {
+        FeedPage page;
+        do {
+            var at = checkpoint;
+            page = StoreRetries.get(() -> store.feed(Slices.ALL, "", at.getFeedCursor(), FEED_PAGE));
+            requireWitness(at);
+            for (var damaged : page.damaged()) if (CopiedLogs.isCopied(damaged.entity(), prefix)) throw damaged;
+            var events = page.events().stream()
+                    .filter(event -> CopiedLogs.isCopied(event.entity(), prefix))
+                    .toList();
+            var next = at.toBuilder().setFeedCursor(page.next());
+            if (!events.isEmpty()) {
+                changes.write(events);
+                var last = events.get(events.size() - 1);
+                next.setWitness(ExportedEvents.newBuilder()
+                        .setEntity(last.entity())
+                        .setFirst(last.revision())
+                        .addEvents(ExportedEvent.newBuilder().setWriter(last.writer())));
+            }
+            checkpoint = next.build();
+        } while (!page.isLast());
+    }
+
+    /** A cursor may stay valid in a store that was restored to an earlier state, and would then skip its new events. */
+    private void requireWitness(ExportCheckpoint at) {
+        if (!at.hasWitness()) return;
+        var witness = at.getWitness();
+        var found = StoreRetries.event(store, witness.getEntity(), witness.getFirst());
+        var isThere = found.isPresent()
+                ? found.get().writer().equals(witness.getEvents(0).getWriter())
+                : StoreRetries.get(() -> store.head(witness.getEntity())) >= witness.getFirst();
+        if (!isThere) throw new LostCursor(at.getFeedCursor(), "the store was restored to an earlier state");
+    }
+
+    @Override
+    public void close() {
+        workers.close();
+    }
+}

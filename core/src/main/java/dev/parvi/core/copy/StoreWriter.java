@@ -1,0 +1,201 @@
+package dev.parvi.core.copy;
+
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.schema.StoredCatalog;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.DeclaredConsumer;
+import dev.parvi.protobuf.EventSchema;
+import dev.parvi.protobuf.ExportBlock;
+import dev.parvi.protobuf.ExportHeader;
+import dev.parvi.protobuf.ExportedEvents;
+import dev.parvi.protobuf.schema.EventSchemas;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the blocks of a {@link StoreReader} in a store that no node uses. Entities are stored in parallel. Blocks can be repeated, so an interrupted
+ * copy continues from any earlier one. Not thread-safe.
+ */
+public final class StoreWriter implements AutoCloseable {
+    private static final int THREADS = 64;
+    private static final int WAITING_BYTES_MAX = 32 << 20;
+
+    /** The memory of a waiting block besides its content. */
+    private static final int BLOCK_BYTES = 1 << 10;
+
+    private final EventStore target;
+    private final String prefix;
+    private final boolean isCopy;
+    private final Tally tally = new Tally(Progress.silent(), Totals.NONE);
+    private final ProgressWriter progress;
+    private final List<ExecutorService> threads;
+    private final Semaphore room = new Semaphore(WAITING_BYTES_MAX);
+    private final Map<String, ImportedEntity> begun = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> marked = new ConcurrentHashMap<>();
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private @Nullable ExportHeader catalog;
+    private boolean marksContinuations = true;
+
+    /**
+     * @param prefix the start of the wanted ids; empty for all
+     * @param isCopy whether the target has nothing with this prefix from elsewhere. Otherwise histories are compared, and consumers are not restored
+     */
+    public StoreWriter(EventStore target, String prefix, boolean isCopy) {
+        this.target = target;
+        this.prefix = prefix;
+        this.isCopy = isCopy;
+        this.progress = new ProgressWriter(target);
+        this.threads = Stream.generate(() -> Executors.newSingleThreadExecutor(WorkerPool.daemons("parvi-copy")))
+                .limit(THREADS)
+                .toList();
+    }
+
+    /** Expects the blocks of an earlier release, which do not say whether they continue a history. */
+    void expectFirstFormat() {
+        marksContinuations = false;
+    }
+
+    /** Returns the histories that were stored, and what changes have added to them. */
+    public Totals totals() {
+        return tally.totals();
+    }
+
+    /** Returns whether any entity has got events. */
+    boolean hasAppended() {
+        return !marked.isEmpty();
+    }
+
+    public void store(ExportBlock block) {
+        if (block.hasEvents()) submit(block.getEvents(), this::storeHistory);
+        for (var run : block.getChanges().getRunsList()) submit(run, this::storeChanges);
+        if (block.hasTimers() && isRestored(block.getTimers().getEntityType())) progress.store(block.getTimers());
+        skip(block);
+    }
+
+    /** Takes what is kept in memory from a block that an earlier attempt has stored. */
+    public void skip(ExportBlock block) {
+        block.getChanges().getRunsList().forEach(progress::onChanged);
+        if (block.hasProgress() && isRestored(block.getProgress().getEntityType())) progress.add(block.getProgress());
+        if (block.getCut().hasCatalog()) catalog = block.getCut().getCatalog();
+    }
+
+    private boolean isRestored(String type) {
+        return isCopy && EntityName.prefixOf(type).startsWith(prefix);
+    }
+
+    private void submit(ExportedEvents block, Consumer<ExportedEvents> work) {
+        throwFailure();
+        // Releases that do not know Parvi's own logs export all of them.
+        if (!CopiedLogs.isCopied(block.getEntity(), prefix)) return;
+        var bytes = Math.min(WAITING_BYTES_MAX, block.getSerializedSize() + BLOCK_BYTES);
+        acquire(bytes);
+        threads.get(Math.floorMod(block.getEntity().hashCode(), THREADS)).execute(() -> {
+            try {
+                if (failure.get() == null) work.accept(block);
+            } catch (RuntimeException | Error failed) {
+                failure.compareAndSet(null, failed);
+            } finally {
+                room.release(bytes);
+            }
+        });
+    }
+
+    private void storeHistory(ExportedEvents block) {
+        var id = block.getEntity();
+        if (marksContinuations && !block.getContinues()) begun.remove(id);
+        begun.computeIfAbsent(id, this::entity).store(block);
+        if (block.getEnds()) begun.remove(id);
+        var stored = new Totals(block.getEnds() ? 1 : 0, block.getEventsCount(), block.hasSnapshot() ? 1 : 0);
+        tally.sum(CopiedLogs.counted(id, stored));
+    }
+
+    private void storeChanges(ExportedEvents run) {
+        tally.sum(CopiedLogs.counted(run.getEntity(), entity(run.getEntity()).storeChanges(run)));
+    }
+
+    private ImportedEntity entity(String id) {
+        return new ImportedEntity(target, id, isCopy, () -> stopConsumers(id));
+    }
+
+    /** Until the positions are stored, the consumers must not receive these events. */
+    private void stopConsumers(String entity) {
+        var type = EntityName.parse(entity).type();
+        if (entity.startsWith(CopiedLogs.OWN) || type.isEmpty()) return;
+        marked.computeIfAbsent(type, first -> {
+            StoreRetries.get(() -> Positions.beforeImport(new StoreAdapter(target), type));
+            return true;
+        });
+    }
+
+    /** Returns when all events so far are stored. */
+    public void drain() {
+        acquire(WAITING_BYTES_MAX);
+        room.release(WAITING_BYTES_MAX);
+        throwFailure();
+    }
+
+    /**
+     * Stores everything up to the last cut.
+     *
+     * @param isExact whether to wait for the target's feed, so that consumers receive no event that they have handled
+     */
+    public void flush(boolean isExact) {
+        drain();
+        if (catalog != null && isCopy && prefix.isEmpty()) StoredCatalog.replace(target, catalog);
+        else if (catalog != null) StoredCatalog.add(target, catalog);
+        catalog = null;
+        if (isExact && progress.hasPending()) StoreRetries.get(target::awaitFeed);
+        progress.flush();
+    }
+
+    /**
+     * Lets the consumers of a complete copy run. Other consumers of the target stop.
+     *
+     * @param source the catalog of the source
+     */
+    public static void releaseConsumers(EventStore target, ExportHeader source, String prefix) {
+        var restored = source.getConsumers().getConsumersList().stream()
+                .filter(consumer -> !consumer.getEntityType().isEmpty())
+                .toList();
+        var names = restored.stream().map(DeclaredConsumer::getName).toList();
+        Stream.concat(
+                        source.getSchemas().getSchemasList().stream()
+                                .filter(schema -> !EventSchemas.isOfState(schema))
+                                .map(EventSchema::getEntityType),
+                        restored.stream().map(DeclaredConsumer::getEntityType))
+                .distinct()
+                .filter(type -> EntityName.prefixOf(type).startsWith(prefix))
+                .forEach(type -> StoreRetries.get(
+                        () -> new Positions(new StoreAdapter(target)).continueAfterImport(type, names)));
+    }
+
+    private void acquire(int bytes) {
+        try {
+            room.acquire(bytes);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new TransferFailure("It was interrupted", interrupted);
+        }
+    }
+
+    private void throwFailure() {
+        var failed = failure.get();
+        if (failed instanceof RuntimeException known) throw known;
+        if (failed instanceof Error error) throw error;
+    }
+
+    @Override
+    public void close() {
+        threads.forEach(ExecutorService::shutdownNow);
+    }
+}

@@ -1,0 +1,229 @@
+package dev.parvi.core.delivery;
+
+import com.google.protobuf.Message;
+import dev.parvi.core.lists.ListPages;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.protobuf.RefusedCommand;
+import dev.parvi.protobuf.StepResult;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the commands of one delivery until they have outcomes, and ends the delivery before the first one that differs from an earlier delivery.
+ * Commands for the same entity are sent one after the other: if the receiver finds that one differs, the later ones have other numbers than before.
+ * A step ({@link StepRun}) is recorded and compared like a command.
+ *
+ * <p>The methods of {@link DeliveryClient} are thread-safe. The others belong to the worker.
+ */
+public final class CommandSender implements DeliveryClient {
+    /** How long a new command waits for the consumer's code to repeat the earlier ones, which it may send in another order. */
+    private static final Duration REORDERING_MAX = Duration.ofSeconds(10);
+
+    private final WorkerHost host;
+    private final Activity activity;
+    private final DeliveryContext context;
+    private final StepLog steps;
+    private final RecordedAnswers answers;
+    private final PastStates states;
+    private final DeliveryPlan plan;
+    private final EntityCall.Scope scope;
+    private final Queue<EntityCall> arrived = new ConcurrentLinkedQueue<>();
+    private final Queue<StepRun> runs = new ConcurrentLinkedQueue<>();
+    private final Queue<ListRead> lists = new ConcurrentLinkedQueue<>();
+    private final ListPages pages = new ListPages();
+    private final Queue<Runnable> reports = new ConcurrentLinkedQueue<>();
+    private final Map<String, ArrayDeque<EntityCall>> byReceiver = new LinkedHashMap<>();
+
+    private String lastProblem = "";
+    private long differsAt = Tick.NEVER;
+    private boolean isStalled;
+    private volatile boolean isClosed;
+
+    /** Why the delivery fails as soon as its steps have ended. */
+    private @Nullable RuntimeException failed;
+
+    /** @param earlierRejections by key, those that an earlier release has stored in the position */
+    public CommandSender(
+            WorkerHost host,
+            EventConsumer<?> consumer,
+            Logs.Entry event,
+            PastStates states,
+            Map<String, RefusedCommand> earlierRejections) {
+        this.host = host;
+        this.activity = host.observer().onDelivery(event);
+        this.context = new DeliveryContext(consumer, event, this, host.idBytesMax(), activity);
+        this.steps = new StepLog(host, consumer.name(), context);
+        this.answers = new RecordedAnswers(steps);
+        this.states = states;
+        this.plan = new DeliveryPlan(context, steps, answers);
+        this.scope = new EntityCall.Scope(host, context, steps, answers, plan, earlierRejections);
+    }
+
+    /** Lets queries and lists get new answers in place of the recorded ones. */
+    public void askAgain() {
+        answers.replaceRecorded();
+    }
+
+    Activity activity() {
+        return activity;
+    }
+
+    /** Runs code of the consumer on another thread. The result interrupts it. */
+    Runnable run(Runnable code) {
+        return host.run(() -> activity.run(code));
+    }
+
+    DeliveryContext context() {
+        return context;
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
+        var added = new EntityCall(scope, command);
+        arrived.add(added);
+        host.wake();
+        return added.answer();
+    }
+
+    @Override
+    public CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
+        var added = new ListRead(request, pages, this::run);
+        lists.add(added);
+        host.wake();
+        return added.page();
+    }
+
+    @Override
+    public StepResult resultOf(DurableStep<?> step) {
+        var added = new StepRun(host, activity, steps, step, answers.count());
+        runs.add(added);
+        host.wake();
+        if (isClosed) throw DeliveryContext.ended();
+        return Failures.await(added.result());
+    }
+
+    @Override
+    public Message state() {
+        return states.after(context.stored());
+    }
+
+    @Override
+    public boolean followsRemovedEvents() {
+        return states.followsRemoved(context.stored());
+    }
+
+    /** Reports a rejection when the delivery ends: only then is it known whether the consumer awaits anything. Thread-safe. */
+    void onRejected(EntityCommand command, Rejection rejection) {
+        reports.add(() -> host.observer().onRejected(command, rejection, context.hasAwaited()));
+    }
+
+    /** Returns the uptime of the next call that is needed. Throws if the delivery must fail. */
+    long advance(Tick now) {
+        var failure = failed;
+        if (failure == null)
+            try {
+                return advanceAll(now);
+            } catch (RuntimeException thrown) {
+                if (runs.stream().noneMatch(StepRun::hasStarted)) throw thrown;
+                context.fail(thrown);
+                failure = thrown;
+                failed = thrown;
+            }
+        // A step that has begun still gets its result, or each delivery would call the other system again.
+        runs.removeIf(run -> run.hasStarted() && run.hasEnded(context, now));
+        var started = runs.stream().filter(StepRun::hasStarted).toList();
+        if (started.isEmpty()) throw failure;
+        return started.stream().mapToLong(StepRun::endsAt).min().orElseThrow();
+    }
+
+    private long advanceAll(Tick now) {
+        for (var next = arrived.poll(); next != null; next = arrived.poll())
+            byReceiver
+                    .computeIfAbsent(next.command().entity(), first -> new ArrayDeque<>(1))
+                    .add(next);
+        for (var queue : byReceiver.values()) if (isAnswered(queue.getFirst(), now)) queue.removeFirst();
+        byReceiver.values().removeIf(Queue::isEmpty);
+        lists.removeIf(list -> list.hasEnded(host, context.stored(), steps, answers));
+        runs.removeIf(run -> run.hasEnded(context, now));
+        var next = Tick.NEVER;
+        var unplanned = new ArrayList<Intent>();
+        var isSending = !lists.isEmpty();
+        isStalled = !byReceiver.isEmpty() && lists.isEmpty() && runs.isEmpty();
+        for (var run : runs) {
+            if (run.needsAttempt(context.isForced()))
+                if (plan.contains(run.intent())) run.start(now);
+                else unplanned.add(run.intent());
+            next = Math.min(next, run.endsAt());
+            isSending |= run.hasStarted();
+        }
+        for (var queue : byReceiver.values()) {
+            var first = queue.getFirst();
+            var intent = first.isDue(now) && steps.isReady() ? first.start(now) : null;
+            if (intent != null) unplanned.add(intent);
+            next = Math.min(next, first.pausedUntil(now));
+            isSending |= first.hasStarted();
+            isStalled &= first.hasFailedAttempt() || intent != null && differsAt != Tick.NEVER;
+        }
+        if (unplanned.isEmpty() || plan.add(unplanned) || isSending) differsAt = Tick.NEVER;
+        else if (differsAt == Tick.NEVER) differsAt = now.after(REORDERING_MAX);
+        else if (differsAt <= now.uptime()) throw plan.differs(unplanned.get(0).description());
+        return Math.min(next, differsAt);
+    }
+
+    private boolean isAnswered(EntityCall call, Tick now) {
+        var outcome = call.outcome(now);
+        if (!call.problem().isEmpty()) lastProblem = call.problem();
+        if (outcome == null) return false;
+        if (outcome instanceof Rejection rejection && !call.command().method().isQuery())
+            onRejected(call.command(), rejection);
+        run(() -> call.answer().complete(outcome));
+        return true;
+    }
+
+    /** Returns whether all that the completed delivery has done is recorded. Throws if it differs from an earlier one. */
+    boolean isRecorded() {
+        return plan.isComplete();
+    }
+
+    /** Returns whether the consumer waits for nothing. */
+    boolean isIdle() {
+        return byReceiver.isEmpty() && arrived.isEmpty() && runs.isEmpty() && lists.isEmpty();
+    }
+
+    /** Returns whether all commands wait for receivers that are not available. */
+    boolean isStalled() {
+        return isStalled;
+    }
+
+    /** Returns why the last attempt got no outcome, or an empty string. */
+    String lastProblem() {
+        return lastProblem;
+    }
+
+    /** Ends the commands without an outcome, after the delivery has ended. */
+    void close(@Nullable Throwable failure) {
+        for (var report = reports.poll(); report != null; report = reports.poll()) activity.run(report);
+        isClosed = true;
+        if (failure == null) return;
+        for (var run = runs.poll(); run != null; run = runs.poll()) run.close(failure);
+        var open = new ArrayList<CompletableFuture<?>>();
+        byReceiver.values().forEach(queue -> queue.forEach(each -> open.add(each.answer())));
+        for (var next = arrived.poll(); next != null; next = arrived.poll()) open.add(next.answer());
+        for (var list = lists.poll(); list != null; list = lists.poll()) open.add(list.page());
+        byReceiver.clear();
+        if (!open.isEmpty()) run(() -> open.forEach(each -> each.completeExceptionally(failure)));
+    }
+}

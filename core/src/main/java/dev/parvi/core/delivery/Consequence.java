@@ -1,0 +1,57 @@
+package dev.parvi.core.delivery;
+
+import dev.parvi.core.logs.Logs;
+import dev.parvi.entity.Origin;
+import dev.parvi.protobuf.PlannedStep;
+import dev.parvi.protobuf.PlannedSteps;
+import dev.parvi.protobuf.StepResult;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Something that a consumer has recorded in its {@link StepLog} because of an event. */
+public sealed interface Consequence {
+    /** A command that was sent at once. */
+    record Sent(String receiver, String key) implements Consequence {}
+
+    /** @param key the idempotency key, unless the consumer has chosen one */
+    record Scheduled(String receiver, String key, String method, String timer) implements Consequence {}
+
+    /** @param results those of its attempts so far */
+    record Step(String name, List<StepResult> results) implements Consequence {}
+
+    /** Reads the consequences of an event, in the order in which they were recorded. */
+    static CompletableFuture<List<Consequence>> of(Logs logs, String consumer, Logs.Entry event) {
+        var log = StepLog.name(consumer, event.log());
+        return logs.head(log)
+                .thenCompose(head -> head == 0
+                        ? CompletableFuture.completedFuture(List.<Logs.Entry>of())
+                        : logs.find(log, Long.toString(event.shownRevision()), head))
+                .thenApply(found -> {
+                    var all = PlannedSteps.newBuilder();
+                    found.forEach(entry -> all.mergeFrom(entry.payload(PlannedSteps.getDefaultInstance())));
+                    return all.getStepsList().stream()
+                            .map(step -> of(step, all.getResultsList(), consumer, event))
+                            .distinct()
+                            .toList();
+                });
+    }
+
+    private static Consequence of(PlannedStep step, List<StepResult> results, String consumer, Logs.Entry event) {
+        var name = step.getName();
+        var receiver = step.getReceiver();
+        if (receiver.equals(StepRun.RECEIVER))
+            return new Step(
+                    name.substring(1),
+                    results.stream()
+                            .filter(result -> result.getName().equals(name))
+                            .toList());
+        if (!step.getDigest().isEmpty())
+            return new Scheduled(
+                    receiver,
+                    ScheduledCommands.keyOf(consumer, event.shownRevision(), event.log(), name),
+                    step.getMethod(),
+                    name);
+        var origin = Origin.ofEvent(consumer, event.shownRevision(), event.log());
+        return new Sent(receiver, name.matches("/\\d+/") ? origin.name() + name + receiver : name);
+    }
+}

@@ -1,0 +1,94 @@
+package dev.parvi.core.delivery;
+
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.entity.util.Failures;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt to deliver an event. It ends when the consumer's method and everything that it started have ended, or after a time limit. */
+public final class Delivery {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final CommandSender sender;
+    private final DeliveryContext context;
+    private final Runnable interrupt;
+    private final long endsAt;
+    private volatile boolean hasReturned;
+    private boolean isLate;
+    private boolean isOver;
+    private @Nullable Throwable failure;
+
+    public Delivery(WorkerHost host, CommandSender sender, boolean isForced, Tick now) {
+        this.sender = sender;
+        this.context = sender.context();
+        this.endsAt = now.after(TIMEOUT);
+        if (isForced) context.force();
+        host.watch(context.end());
+        this.interrupt = sender.run(() -> {
+            try {
+                context.deliver();
+            } catch (Exception | Error thrown) {
+                context.fail(thrown);
+            }
+            hasReturned = true;
+            host.wake();
+        });
+    }
+
+    /** Returns the uptime of the next call that is needed. */
+    public long advance(Tick now) {
+        var next = Tick.NEVER;
+        try {
+            if (!isLate && now.uptime() >= endsAt) timeOut();
+            var hasEnded = context.end().isDone();
+            // Commands that the consumer's code has sent before it failed still get their outcomes.
+            if (failure == null) next = sender.advance(now);
+            if (failure == null && hasEnded && sender.isIdle()) failure = Failures.of(context.end());
+            isOver = hasEnded && hasReturned && failure == null && sender.isIdle() && sender.isRecorded();
+        } catch (RuntimeException failed) {
+            fail(Failures.cause(failed));
+        }
+        if (failure != null || isOver) sender.close(failure);
+        // The next event of the entity must not start while the consumer's method still runs.
+        isOver |= failure != null && hasReturned;
+        return isLate ? next : Math.min(next, endsAt);
+    }
+
+    private void timeOut() {
+        isLate = true;
+        var what = hasReturned ? "the event was not handled within " : "the consumer's method took more than ";
+        var problem = sender.lastProblem();
+        if (context.end().isCompletedExceptionally()) failure = failure != null ? failure : Failures.of(context.end());
+        fail(new TimeoutException(what + TIMEOUT.toSeconds() + " s" + (problem.isEmpty() ? "" : "; " + problem)));
+        if (!hasReturned) interrupt.run();
+    }
+
+    private void fail(Throwable cause) {
+        if (failure == null) failure = cause;
+        context.fail(cause);
+    }
+
+    public Activity activity() {
+        return sender.activity();
+    }
+
+    public boolean isOver() {
+        return isOver;
+    }
+
+    /** Returns whether the delivery only waits for receivers that are not available, and so causes no load. */
+    public boolean isStalled() {
+        return hasReturned && sender.isStalled();
+    }
+
+    /** Returns why the event must be delivered again, or null if it is handled. */
+    public @Nullable Throwable failure() {
+        return failure instanceof HandledBefore ? null : failure;
+    }
+
+    public List<Schedule.Change> timers() {
+        return failure instanceof HandledBefore before ? before.timers() : context.timers();
+    }
+}

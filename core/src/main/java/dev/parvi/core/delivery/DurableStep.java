@@ -1,0 +1,163 @@
+package dev.parvi.core.delivery;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Value;
+import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.entity.Retry;
+import dev.parvi.entity.StepFailed;
+import dev.parvi.entity.loading.ContextLoader;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.protobuf.StepResult;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** One call of {@link dev.parvi.entity.EventContext#once}: turns the attempts of its code into results, and results into values. */
+public final class DurableStep<T> {
+    private static final int RESULT_BYTES_MAX = 256 << 10;
+    private static final int REASON_LENGTH_MAX = 500;
+
+    private static final ThreadLocal<@Nullable Running> RUNNING = new ThreadLocal<>();
+
+    private final String name;
+    private final String storedName;
+    private final Class<T> type;
+    private final @Nullable Retry retry;
+    private final Callable<T> code;
+
+    /** @param retry null if the step does not give up */
+    DurableStep(String name, Class<T> type, @Nullable Retry retry, Callable<T> code) {
+        ResultValues.requireSupported(type);
+        this.name = name;
+        this.storedName = ScheduledCommands.stored("step", name);
+        this.type = type;
+        this.retry = retry;
+        this.code = code;
+    }
+
+    /**
+     * The end of one attempt.
+     *
+     * @param failure ends the delivery if another attempt must follow; otherwise null
+     */
+    public record Attempt(StepResult result, @Nullable Throwable failure) {
+        /** Returns why the code has not returned a value, or null. */
+        @Nullable
+        Throwable cause() {
+            if (failure instanceof NextAttempt) return failure.getCause();
+            return result.hasFailure() ? new StepFailed(result.getFailure()) : failure;
+        }
+    }
+
+    /** @param traceparent empty if it is that of the delivery */
+    record Running(int attempt, String traceparent) {}
+
+    /** Returns the attempt that this thread runs, or null. */
+    static @Nullable Running running() {
+        return RUNNING.get();
+    }
+
+    String name() {
+        return name;
+    }
+
+    public String storedName() {
+        return storedName;
+    }
+
+    Duration timeout() {
+        return retry == null ? Retry.TIMEOUT_MAX : retry.timeout();
+    }
+
+    /** Runs the code on this thread. Throws what does not count as an attempt: an error, an interruption, or a result that cannot be stored. */
+    public Attempt run(int number) throws InterruptedException {
+        return run(number, "");
+    }
+
+    Attempt run(int number, String traceparent) throws InterruptedException {
+        T returned;
+        RUNNING.set(new Running(number, traceparent));
+        try (var ignored = ContextLoader.of(code.getClass())) {
+            returned = code.call();
+        } catch (InterruptedException | Misuse notAnAttempt) {
+            throw notAnAttempt;
+        } catch (Exception failure) {
+            return failed(number, failure);
+        } finally {
+            RUNNING.remove();
+        }
+        var value = ResultValues.encode(returned).toByteString();
+        if (value.size() > RESULT_BYTES_MAX)
+            throw new IllegalArgumentException("the result of " + this + " has " + value.size() + " bytes, but at most "
+                    + RESULT_BYTES_MAX + " are allowed");
+        return new Attempt(result(number).setValue(value).build(), null);
+    }
+
+    Attempt timedOut(int number) {
+        return failed(
+                number, new TimeoutException("no result within " + timeout().toMillis() + " ms"));
+    }
+
+    private Attempt failed(int number, Exception failure) {
+        var cause = Failures.cause(failure);
+        if (cause instanceof StepFailed) return last(number, String.valueOf(cause.getMessage()));
+        if (retry == null) return new Attempt(result(number).build(), failure);
+        if (number >= retry.attempts()) return last(number, cause.toString());
+        var pause = RetryPolicy.pause(number, retry.firstPause(), retry.longestPause());
+        var sentence = "attempt " + number + " of " + retry.attempts() + " of " + this + " has failed: " + cause;
+        return new Attempt(result(number).build(), new NextAttempt(sentence, pause, failure));
+    }
+
+    /** The reason is encoded at once, so that the first delivery gets the same text as those that read it. */
+    private Attempt last(int number, String reason) {
+        var start = reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX));
+        return new Attempt(
+                result(number).setFailureBytes(ByteString.copyFromUtf8(start)).build(), null);
+    }
+
+    private StepResult.Builder result(int number) {
+        return StepResult.newBuilder().setName(storedName).setAttempt(number);
+    }
+
+    /** Returns whether the step has ended with this result, and it fits the type that this release expects. */
+    public boolean canRead(StepResult result) {
+        return result.hasFailure() || result.hasValue() && faultOf(result).isEmpty();
+    }
+
+    /** Returns why a value does not fit the type, or an empty string. */
+    String faultOf(StepResult result) {
+        try {
+            var unused = read(result);
+            return "";
+        } catch (IllegalArgumentException unfit) {
+            return Objects.toString(unfit.getMessage());
+        }
+    }
+
+    /** Returns null only if the code has. */
+    @SuppressWarnings({"unchecked", "NullAway"})
+    T read(StepResult result) {
+        if (result.hasFailure()) throw new StepFailed(result.getFailure());
+        try {
+            return (T) ResultValues.decode(Value.parseFrom(result.getValue()), type);
+        } catch (InvalidProtocolBufferException damaged) {
+            throw new IllegalArgumentException(damaged.getMessage(), damaged);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "the step \"" + name + "\"";
+    }
+
+    /** The code of a step has used its context for something that a later delivery would not repeat. */
+    static final class Misuse extends IllegalStateException {
+        Misuse() {
+            super(
+                    "a step cannot send, schedule, await or run anything through its context; return a result, and do that afterwards");
+        }
+    }
+}

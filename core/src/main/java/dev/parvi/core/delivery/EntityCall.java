@@ -1,0 +1,252 @@
+package dev.parvi.core.delivery;
+
+import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.core.positions.HandledMarks;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.core.removal.Purger;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.Rejection;
+import dev.parvi.protobuf.PlannedStep;
+import dev.parvi.protobuf.RefusedCommand;
+import dev.parvi.protobuf.StepResult;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One command or query of a delivery, which is sent until it has an outcome. Not thread-safe. */
+final class EntityCall {
+    /**
+     * What the calls of one delivery share.
+     *
+     * @param earlierRejections by key, those that an earlier release has stored in the position
+     */
+    record Scope(
+            WorkerHost host,
+            DeliveryContext context,
+            StepLog steps,
+            RecordedAnswers answers,
+            DeliveryPlan plan,
+            Map<String, RefusedCommand> earlierRejections) {}
+
+    private final Scope scope;
+    private final DeliveryContext context;
+    private final CompletableFuture<CommandOutcome> answer = new CompletableFuture<>();
+    private final int answersBefore;
+    private EntityCommand command;
+    private @Nullable CompletableFuture<CommandOutcome> attempt;
+    /** Finds out why the key has expired. */
+    private @Nullable CompletableFuture<HandledMarks.Verdict> expiry;
+
+    private int attempts;
+    private long retryAt;
+    private String problem = "";
+
+    /** The keys with which the command has searched for its earlier outcome; none if it keeps its key. */
+    private final Set<String> tried = new HashSet<>(0);
+
+    /** The name under which the answer to a query is recorded, once it is asked. */
+    private String question = "";
+
+    private boolean isAnswerRecorded;
+
+    EntityCall(Scope scope, EntityCommand command) {
+        this.scope = scope;
+        this.context = scope.context;
+        this.answersBefore = scope.answers.count();
+        this.command = command;
+    }
+
+    CompletableFuture<CommandOutcome> answer() {
+        return answer;
+    }
+
+    EntityCommand command() {
+        return command;
+    }
+
+    boolean isDue(Tick now) {
+        return attempt == null && expiry == null && retryAt <= now.uptime();
+    }
+
+    /** Returns the uptime at which the pause after a failed attempt ends, if there is one. */
+    long pausedUntil(Tick now) {
+        return attempt == null && retryAt > now.uptime() ? retryAt : Tick.NEVER;
+    }
+
+    boolean hasStarted() {
+        return attempt != null || attempts > 0;
+    }
+
+    boolean hasFailedAttempt() {
+        return attempts > (attempt == null ? 0 : 1);
+    }
+
+    /** Returns why the last attempt got no outcome, or an empty string. */
+    String problem() {
+        return problem;
+    }
+
+    /** Starts an attempt. Returns what must be recorded first if it cannot start yet. The log of steps must be ready. */
+    @Nullable
+    Intent start(Tick now) {
+        if (command.method().isQuery()) {
+            ask(now);
+            return null;
+        }
+        if (tried.isEmpty()
+                && attempts == 0
+                && context.hasDerivedKey(command)
+                && (context.isForced() || scope.steps.isRenumbered())) tryNextNumber();
+        var intent = new Intent(step(), answersBefore, describe());
+        if (!scope.plan.contains(intent)) return intent;
+        send(now);
+        return null;
+    }
+
+    /**
+     * After an operator has forced the event, a command tries the keys of its receiver in the order in which they were first sent, and then new
+     * ones. The receiver rejects those of other commands. Keys with outcomes come first, so an unchanged command finds its own.
+     */
+    private void tryNextNumber() {
+        var receiver = command.entity();
+        var recorded = scope.steps.recorded().stream()
+                .filter(step ->
+                        step.getReceiver().equals(receiver) && step.getName().matches("/\\d+/"))
+                .map(PlannedStep::getName);
+        var withoutKey = command.withKey("", false);
+        command = Stream.concat(recorded, Stream.iterate(0, n -> n + 1).map(n -> "/" + n + "/"))
+                .map(number -> context.numbered(withoutKey, number))
+                .filter(each -> !scope.plan.isTaken(each.idempotencyKey()) && tried.add(each.idempotencyKey()))
+                .findFirst()
+                .orElseThrow();
+        attempts = 0;
+    }
+
+    private PlannedStep step() {
+        var key = command.idempotencyKey();
+        var origin = context.origin().name();
+        var start = origin.length();
+        var end = key.length() - command.entity().length();
+        var name = start < end && key.startsWith(origin) && key.endsWith(command.entity())
+                ? key.substring(start, end)
+                : key;
+        return PlannedStep.newBuilder()
+                .setReceiver(command.entity())
+                .setName(name)
+                .build();
+    }
+
+    /**
+     * Gets the answer to a query. An entity whose data can be removed stores its reply itself, under a key of this delivery, because a copy in the log of
+     * steps would outlive it.
+     */
+    private void ask(Tick now) {
+        if (question.isEmpty()) {
+            question = scope.answers.nameOf(command);
+            var recorded = scope.answers.recorded(question);
+            isAnswerRecorded = recorded != null;
+            if (recorded != null && recorded.hasReply()) {
+                attempt = scope.host.watch(
+                        CompletableFuture.completedFuture(CommandPipeline.recorded(command, recorded.getReply())));
+                return;
+            }
+            var key = recorded != null
+                    ? recorded.getReplyKey()
+                    : context.origin().name() + "/?" + question + "/" + now.millis();
+            if (recorded != null || Purger.isNeededFor(command.type()))
+                command = context.keyed(command, key, "").withKeyTime(context.time());
+        }
+        send(now);
+    }
+
+    private void record(CommandOutcome outcome) {
+        var result = StepResult.newBuilder().setName(question);
+        if (command.hasFinalOutcome()) result.setReplyKey(command.idempotencyKey());
+        else if (outcome instanceof CommandOutcome.Completed completed)
+            result.setReply(OutcomeRecords.of(command, completed.reply(), completed.revision(), Instant.EPOCH));
+        else result.setReply(OutcomeRecords.of(command, (Rejection) outcome, 0, Instant.EPOCH));
+        scope.answers.onGiven(result);
+    }
+
+    private String describe() {
+        return (command.method().isQuery() ? "a query " : "a command ")
+                + command.method().name() + " for " + command.entity();
+    }
+
+    private void send(Tick now) {
+        attempts++;
+        var earlier = scope.earlierRejections.get(command.idempotencyKey());
+        var deadline = Instant.ofEpochMilli(now.millis()).plus(RetryPolicy.ATTEMPT_MAX);
+        attempt = scope.host.watch(
+                earlier == null
+                        ? scope.host.client().ask(command.withDeadline(deadline))
+                        : CompletableFuture.completedFuture(Rejection.ofField(
+                                Rejection.Code.valueOf(earlier.getCode()), earlier.getField(), earlier.getMessage())));
+    }
+
+    /** Takes the result of an attempt that has ended. Returns it if it is the outcome, which the consumer has yet to get. */
+    @Nullable
+    CommandOutcome outcome(Tick now) {
+        if (expiry != null && expiry.isDone()) onExpired(expiry, now);
+        if (attempt == null || !attempt.isDone()) return null;
+        var outcome = attempt.exceptionally(failure -> new OutcomeUnknown(failure.toString()))
+                .join();
+        attempt = null;
+        if (HandledMarks.isExpired(outcome)) {
+            expiry = scope.host.watch(HandledMarks.judge(scope.host.store(), command));
+            return null;
+        }
+        var verdict = RetryPolicy.of(command, outcome);
+        if (verdict == RetryPolicy.Verdict.FINAL) onOutcome(outcome);
+        else if (verdict == RetryPolicy.Verdict.FAILED) onFailed((Rejection) outcome);
+        else {
+            problem = describe() + ": " + outcome;
+            retryAt = now.after(RetryPolicy.pause(attempts));
+        }
+        return verdict == RetryPolicy.Verdict.FINAL ? outcome : null;
+    }
+
+    private void onExpired(CompletableFuture<HandledMarks.Verdict> judged, Tick now) {
+        expiry = null;
+        problem = describe() + ": its key has expired";
+        if (judged.isCompletedExceptionally()) {
+            retryAt = now.after(RetryPolicy.pause(attempts));
+            return;
+        }
+        var verdict = judged.join();
+        if (command.method().isQuery()) askAgain(verdict);
+        else if (verdict.wasHandled()) throw scope.plan.handledBefore();
+        // The outcome of a key that the consumer has chosen may have been that of another event.
+        else if (!context.hasDerivedKey(command) && scope.steps.isMissing(step()) && !context.isForced())
+            throw new Withheld(
+                    "the key of " + describe() + " has expired, and an earlier delivery may have executed it");
+        else command = verdict.later();
+    }
+
+    /** A consumer that rebuilds a view needs an answer. It may differ from the removed one, so it must not lead to other steps. */
+    private void askAgain(HandledMarks.Verdict verdict) {
+        var isLost = isAnswerRecorded && verdict.wasHandled();
+        if (isLost) scope.plan.onExpired();
+        command = isLost ? command.withKey("", false) : verdict.later();
+    }
+
+    private void onOutcome(CommandOutcome outcome) {
+        scope.plan.onOutcome(command, outcome, question.isEmpty() ? scope.steps.onRepeated(step()) : isAnswerRecorded);
+        if (!question.isEmpty() && !isAnswerRecorded) record(outcome);
+    }
+
+    private void onFailed(Rejection rejection) {
+        if (rejection.code() != Rejection.Code.KEY_REUSED)
+            throw Rejection.of(rejection.code(), command.entity() + ": " + rejection.message());
+        if (tried.isEmpty()) throw scope.plan.reusesKey(describe());
+        tryNextNumber();
+    }
+}

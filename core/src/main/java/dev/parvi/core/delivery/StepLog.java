@@ -1,0 +1,208 @@
+package dev.parvi.core.delivery;
+
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.PlannedStep;
+import dev.parvi.protobuf.PlannedSteps;
+import dev.parvi.protobuf.StepResult;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What all deliveries of one event have sent, scheduled and run, and the results that they have got. Each is stored before it takes effect, in one
+ * log for each consumer and entity, which fences deliveries that run at the same time. Nothing is read for an event without any. Not thread-safe.
+ */
+public final class StepLog {
+    /** The start of the names of these logs. Entity types cannot have such a name. */
+    public static final String PREFIX = ".steps/";
+
+    /** Follows the revision in the key of an entry if the consumer got the state in place of the event. */
+    public static final String OF_START = "s";
+
+    /** Stores limit an append. */
+    private static final int APPENDED_MAX = 1_000;
+
+    private static final int APPENDED_RESULT_BYTES_MAX = 64 << 10;
+
+    private final WorkerHost host;
+    private final String log;
+    private final DeliveryContext context;
+    private final Set<PlannedStep> recorded = new LinkedHashSet<>();
+
+    /** The steps of other deliveries that this one has not repeated yet. */
+    private final Set<PlannedStep> missing = new LinkedHashSet<>();
+
+    /** By name, oldest first. */
+    private final Map<String, List<StepResult>> results = new HashMap<>();
+
+    private final Set<PlannedStep> repeated = new HashSet<>();
+    private @Nullable CompletableFuture<Runnable> request;
+    private long head = -1;
+    private boolean isRenumbered;
+    private boolean hasOtherEntries;
+
+    StepLog(WorkerHost host, String consumer, DeliveryContext context) {
+        this.host = host;
+        this.log = name(consumer, context.stored().log());
+        this.context = context;
+    }
+
+    private String key() {
+        return context.revision() + (context.startsFromState() ? OF_START : "");
+    }
+
+    boolean isOfNamedEvent() {
+        return EventKeys.isNamed(context.stored());
+    }
+
+    public static String name(String consumer, String entity) {
+        return PREFIX + consumer + "/" + entity;
+    }
+
+    /** Returns whether the log is read and no write is under way. Starts to read it if necessary. Throws if the store has failed. */
+    boolean isReady() {
+        if (request != null) {
+            if (!request.isDone()) return false;
+            var done = request;
+            request = null;
+            done.join().run();
+        }
+        if (head < 0) request = host.watch(read());
+        return head >= 0;
+    }
+
+    private CompletableFuture<Runnable> read() {
+        return host.store()
+                .head(log)
+                .thenCompose(stored -> (stored == 0
+                                ? CompletableFuture.completedFuture(List.<Logs.Entry>of())
+                                : find(stored))
+                        .thenApply(found -> () -> onRead(stored, found)));
+    }
+
+    /** A replaced worker may still deliver an event that was removed with its steps. Events are removed first, so they are read last. */
+    private CompletableFuture<List<Logs.Entry>> find(long stored) {
+        var event = context.stored();
+        return host.store()
+                .find(log, key(), stored)
+                .thenCompose(found -> context.isForced()
+                        ? CompletableFuture.completedFuture(found)
+                        : isStored(log, 1)
+                                .thenCompose(isWhole -> isWhole
+                                        ? CompletableFuture.completedFuture(true)
+                                        : isStored(event.log(), event.revision()))
+                                .thenApply(isKnown -> {
+                                    if (!isKnown)
+                                        throw new Withheld(
+                                                "the record of earlier deliveries was purged with the event");
+                                    return found;
+                                }));
+    }
+
+    private CompletableFuture<Boolean> isStored(String name, long place) {
+        return host.store().read(name, place, place, 1).thenApply(read -> !read.isEmpty());
+    }
+
+    /** Removes the steps of the events before the tombstone with this shown revision, which can still be delivered again. */
+    public static CompletableFuture<Void> erase(Logs logs, String consumer, String entity, long tombstone) {
+        var log = name(consumer, entity);
+        return logs.head(log)
+                .thenCompose(head -> head == 0
+                        ? CompletableFuture.completedFuture(null)
+                        : logs.find(log, Long.toString(tombstone), head).thenCompose(kept -> {
+                            var last = kept.isEmpty() ? head : kept.get(0).revision() - 1;
+                            return last == 0 ? CompletableFuture.completedFuture(null) : logs.erase(log, last);
+                        }));
+    }
+
+    private void onRead(long stored, List<Logs.Entry> found) {
+        head = stored;
+        hasOtherEntries = stored > found.size();
+        results.clear();
+        for (var entry : found) {
+            var planned = entry.payload(PlannedSteps.getDefaultInstance());
+            isRenumbered |= planned.getRenumbered();
+            planned.getResultsList().forEach(this::onStored);
+            for (var step : planned.getStepsList())
+                if (recorded.add(step) && !repeated.contains(step)) missing.add(step);
+        }
+    }
+
+    private void onStored(StepResult result) {
+        results.computeIfAbsent(result.getName(), first -> new ArrayList<>(1)).add(result);
+    }
+
+    List<StepResult> resultsOf(String name) {
+        return results.getOrDefault(name, List.of());
+    }
+
+    boolean contains(PlannedStep step) {
+        return recorded.contains(step);
+    }
+
+    /** Returns whether the consumer gets the state of an entity whose events it has had with steps, which must not take effect a second time. */
+    boolean startsAgain() {
+        return context.startsFromState() && hasOtherEntries;
+    }
+
+    /** Returns whether another delivery has stored a step that this one has not completed. */
+    boolean isMissing(PlannedStep step) {
+        return missing.contains(step);
+    }
+
+    /** Returns whether the numbers in the keys of commands may differ from their order. */
+    boolean isRenumbered() {
+        return isRenumbered;
+    }
+
+    /** Records that this delivery has completed a step without a difference. Returns whether another delivery has stored it. */
+    boolean onRepeated(PlannedStep step) {
+        repeated.add(step);
+        return missing.remove(step);
+    }
+
+    /** Returns all steps, in the order in which they were stored. */
+    Collection<PlannedStep> recorded() {
+        return recorded;
+    }
+
+    /** Returns the steps of other deliveries that this one has not repeated. */
+    List<PlannedStep> missing(Collection<PlannedStep> scheduled) {
+        var repeatedTimers = new HashSet<>(scheduled);
+        return missing.stream().filter(step -> !repeatedTimers.contains(step)).toList();
+    }
+
+    /**
+     * Starts to store results and then steps, or the first of them. If another delivery has stored some meanwhile, the log is read again instead.
+     */
+    void add(List<PlannedStep> steps, List<StepResult> added) {
+        var entry = PlannedSteps.newBuilder().setRenumbered(context.isForced());
+        var bytes = 0;
+        for (var result : added) {
+            bytes += result.getSerializedSize();
+            if (bytes > APPENDED_RESULT_BYTES_MAX && entry.getResultsCount() > 0) break;
+            entry.addResults(result);
+        }
+        if (entry.getResultsCount() == added.size())
+            entry.addAllSteps(steps.subList(0, Math.min(steps.size(), APPENDED_MAX)));
+        var event = Logs.event(entry.build())
+                .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey(key()))
+                .build();
+        request = host.watch(host.store().append(log, head, List.of(event)).thenApply(isStored -> () -> {
+            head = isStored ? head + 1 : -1;
+            if (!isStored) return;
+            recorded.addAll(entry.getStepsList());
+            entry.getResultsList().forEach(this::onStored);
+            isRenumbered |= entry.getRenumbered();
+        }));
+    }
+}

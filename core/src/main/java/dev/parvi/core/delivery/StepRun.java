@@ -1,0 +1,143 @@
+package dev.parvi.core.delivery;
+
+import dev.parvi.core.delivery.DurableStep.Attempt;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.protobuf.PlannedStep;
+import dev.parvi.protobuf.StepResult;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the result of a step for one delivery: from the log, or by one attempt. Only a result that is in the log counts, so deliveries that run the
+ * step at the same time get the same one. Not thread-safe.
+ *
+ * <p>An attempt is counted when it has failed, not when it begins. Otherwise the crash of a node could use up the last one although it has succeeded.
+ */
+final class StepRun {
+    /** Takes the place of a receiver in the log. */
+    static final String RECEIVER = ".";
+
+    /**
+     * Takes the place of a method in the log if the key of the step has the name of its event. An earlier release would pass another key to the other
+     * system. For it, this is another step, so that it holds the event.
+     */
+    static final String WITH_NAME = "named";
+
+    private final WorkerHost host;
+    private final Activity delivery;
+    private final StepLog steps;
+    private final DurableStep<?> step;
+    private final int answersBefore;
+    private final CompletableFuture<StepResult> result = new CompletableFuture<>();
+    private @Nullable CompletableFuture<Attempt> attempt;
+    private Runnable interrupt = () -> {};
+    private int number;
+    private long endsAt = Tick.NEVER;
+
+    /** @param answersBefore the number of answers that the consumer had got when it called the step */
+    StepRun(WorkerHost host, Activity delivery, StepLog steps, DurableStep<?> step, int answersBefore) {
+        this.host = host;
+        this.delivery = delivery;
+        this.steps = steps;
+        this.step = step;
+        this.answersBefore = answersBefore;
+    }
+
+    CompletableFuture<StepResult> result() {
+        return result;
+    }
+
+    Intent intent() {
+        var planned = PlannedStep.newBuilder().setReceiver(RECEIVER).setName(step.storedName());
+        if (steps.isOfNamedEvent()) planned.setMethod(WITH_NAME);
+        return new Intent(planned.build(), answersBefore, step.toString());
+    }
+
+    /** Returns whether the step has ended for this delivery. Fails the context if another delivery must follow. */
+    boolean hasEnded(DeliveryContext context, Tick now) {
+        if (attempt != null && !attempt.isDone()) {
+            if (now.uptime() < endsAt) return false;
+            if (attempt.complete(step.timedOut(number))) interrupt.run();
+        }
+        endsAt = Tick.NEVER;
+        if (!steps.isReady()) return false;
+        var recorded = steps.resultsOf(step.storedName());
+        var readable = recorded.stream().filter(step::canRead).findFirst();
+        if (readable.isPresent()) {
+            steps.onRepeated(intent().step());
+            host.run(() -> result.complete(readable.get()));
+            return true;
+        }
+        return attempt != null && store(attempt, recorded, context);
+    }
+
+    private boolean store(CompletableFuture<Attempt> ended, List<StepResult> recorded, DeliveryContext context) {
+        var failure = Failures.of(ended);
+        // The step may have failed only because its delivery has, for example in a read of the state.
+        if (failure == null && !ended.join().result().hasValue()) failure = Failures.of(context.end());
+        if (failure == null) {
+            var own = ended.join().result();
+            if (own.hasValue() && !step.canRead(own))
+                throw new IllegalStateException("the result of " + step + " cannot be read back: " + step.faultOf(own));
+            if (!recorded.contains(own)) {
+                if (own.hasFailure())
+                    delivery.run(() -> host.observer().onGivenUp(context.key(), step.toString(), own.getFailure()));
+                steps.add(List.of(), List.of(own));
+                return false;
+            }
+            failure = Objects.requireNonNull(ended.join().failure());
+        }
+        context.fail(failure);
+        close(failure);
+        return true;
+    }
+
+    /** Returns whether the step has neither an attempt nor a result in the log. Throws if it has one that this release cannot read. */
+    boolean needsAttempt(boolean isForced) {
+        if (attempt != null || !steps.isReady()) return false;
+        var recorded = steps.resultsOf(step.storedName());
+        if (recorded.stream().anyMatch(step::canRead)) return false;
+        for (var other : recorded)
+            if (other.hasValue() && !isForced)
+                throw Withheld.differing("it cannot read the result of " + step + ", because " + step.faultOf(other));
+        return true;
+    }
+
+    void start(Tick now) {
+        var started = host.watch(new CompletableFuture<Attempt>());
+        attempt = started;
+        number = 1
+                + steps.resultsOf(step.storedName()).stream()
+                        .mapToInt(StepResult::getAttempt)
+                        .max()
+                        .orElse(0);
+        endsAt = now.after(step.timeout());
+        var activity = delivery.step(step.name());
+        var unused = started.whenComplete((ended, failure) -> activity.end(failure == null ? ended.cause() : failure));
+        interrupt = host.run(() -> activity.run(() -> {
+            try {
+                started.complete(step.run(number, activity.traceparent()));
+            } catch (InterruptedException | RuntimeException | Error failure) {
+                started.completeExceptionally(failure);
+            }
+        }));
+    }
+
+    boolean hasStarted() {
+        return attempt != null;
+    }
+
+    /** Returns the uptime at which the attempt is too slow. */
+    long endsAt() {
+        return endsAt;
+    }
+
+    /** Ends the step without a result. */
+    void close(Throwable failure) {
+        if (attempt != null && !attempt.isDone()) interrupt.run();
+        host.run(() -> result.completeExceptionally(failure));
+    }
+}

@@ -1,0 +1,127 @@
+package dev.parvi.core.delivery;
+
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.Rejection;
+import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.protobuf.SnapshotRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Everything around one {@link dev.parvi.core.workers.Worker}: a node, or the simulation. */
+public interface WorkerHost {
+    DeliveryStore store();
+
+    /** Returns the client for lists, and for one attempt of a command. Each attempt ends, at the latest at its deadline. */
+    EntityClient client();
+
+    /** Returns the entity of this release whose type has this name, or null. */
+    @Nullable
+    Entity<?, ?> entity(String type);
+
+    /** Returns the entity type of this release with this name, or null. */
+    default @Nullable EntityType<?, ?> type(String name) {
+        var entity = entity(name);
+        return entity == null ? null : entity.type();
+    }
+
+    /** Returns the last snapshot up to this revision that this release can use. */
+    default CompletableFuture<Optional<SnapshotRecord>> snapshot(String entity, long revisionMax) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** Returns the names of this release's consumers of the worker's entity type. */
+    List<String> consumers();
+
+    int idBytesMax();
+
+    /** Returns the number of events that the worker may deliver at a time, at least 2. */
+    int deliveriesMax();
+
+    /** Returns whether {@link dev.parvi.core.workers.Worker#hint} is usually called for the events of all nodes. */
+    default boolean getsAllHints() {
+        return false;
+    }
+
+    /** Returns whether the worker of a quarter begins a {@code Division} when it reads its position. */
+    default boolean divides() {
+        return false;
+    }
+
+    /** Reports that the worker of a quarter is divided and has nothing left to do. It then ends. Called on any thread. */
+    default void onReplaced() {}
+
+    /** Runs code that may block, such as that of a consumer, outside of {@link dev.parvi.core.workers.Worker#advance}. The result interrupts it. */
+    Runnable run(Runnable code);
+
+    /** Requests a call of {@link dev.parvi.core.workers.Worker#advance}. Thread-safe. */
+    void wake();
+
+    /** Returns the future, and requests a call of {@link dev.parvi.core.workers.Worker#advance} for its end. */
+    default <T> CompletableFuture<T> watch(CompletableFuture<T> work) {
+        var unused = work.whenComplete((result, failure) -> wake());
+        return work;
+    }
+
+    Observer observer();
+
+    /** Receives what belongs in the log and in the metrics. */
+    interface Observer {
+        /** Reports the start of an attempt to deliver an event. */
+        default Activity onDelivery(Logs.Entry event) {
+            return Activity.within(event.event().getTrace());
+        }
+
+        default void onHandled() {}
+
+        /** Reports that the event of {@link #onHandled} was handled before the feed contained it. */
+        default void onHandledEarly() {}
+
+        /** @param held the state of the entity after the failure, with the shown revision of its event */
+        default void onFailed(HeldEntity held, Throwable failure) {}
+
+        /** Reports the first answer to a command that its entity has rejected. */
+        default void onRejected(EntityCommand command, Rejection rejection, boolean isAwaited) {}
+
+        /** Reports that the last attempt of a step has failed. */
+        default void onGivenUp(String event, String step, String reason) {}
+
+        /** Reports the start of an attempt to send the command of a timer. */
+        default Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {
+            return Activity.within(command.trace());
+        }
+
+        /** Reports the number of entities that wait because an event has failed. */
+        default void onHeld(int entities) {}
+
+        /** Reports whether the worker waits for an operator, and delivers nothing. */
+        default void onStopped(boolean isStopped) {}
+
+        /** Reports that this worker has just completed its division. Called on any thread. */
+        default void onDivided() {}
+
+        /** @param sentence without the name of the worker */
+        default void warn(String sentence) {}
+
+        /** Reports that a part has completed a step. For events, this happens regularly, also if there are none. */
+        default void onProgress(Part part) {}
+
+        /** Reports that a part has failed, and will be repeated. */
+        default void onBlocked(Part part, String sentence) {
+            warn(sentence);
+        }
+
+        /** The parts of a worker that fail independently. */
+        enum Part {
+            EVENTS,
+            TIMERS
+        }
+    }
+}

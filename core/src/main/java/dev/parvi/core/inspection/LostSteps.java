@@ -1,0 +1,185 @@
+package dev.parvi.core.inspection;
+
+import dev.parvi.core.copy.StoreRetries;
+import dev.parvi.core.copy.WorkerPool;
+import dev.parvi.core.delivery.EventKeys;
+import dev.parvi.core.delivery.StepLog;
+import dev.parvi.core.inspection.LostCommands.Status;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.removal.EntityLogs;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.Origin;
+import dev.parvi.entity.util.Generations;
+import dev.parvi.persistence.DamagedRecord;
+import dev.parvi.persistence.EntityListing.EntityExtent;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.PlannedSteps;
+import dev.parvi.protobuf.StepResult;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the steps that consumers have run on an old store, and of which its successor has no record. They may have reached other systems. */
+public final class LostSteps {
+    private static final int PAGE = 500;
+
+    /** The start of the name of a step, in its plan and in its results. */
+    private static final String NAMED = "=";
+
+    /** The receiver of a planned step that runs the consumer's code. */
+    private static final String OWN_CODE = ".";
+
+    private final EventStore old;
+    private final EventStore current;
+    private final ToLongFunction<Origin.Event> repetition;
+
+    /** @param repetition returns the place in the current store of the event that repeats a lost one, or 0 */
+    public LostSteps(LostCommands.Pair stores, ToLongFunction<Origin.Event> repetition) {
+        this.old = stores.old();
+        this.current = stores.current();
+        this.repetition = repetition;
+    }
+
+    /**
+     * A step of the old store.
+     *
+     * @param key what {@code context.key()} has returned; empty if the event is purged
+     * @param result null if no attempt has ended it
+     * @param status repeated if it has a result in the current store
+     * @param hasOtherKey whether it gets or has got another key in the current store
+     */
+    public record Step(
+            Origin.Event cause,
+            String name,
+            String key,
+            @Nullable StepResult result,
+            Status status,
+            boolean hasOtherKey) {}
+
+    /** Returns the steps for the events of entities with this prefix. Reports logs that it cannot read to the listener. */
+    public List<Step> find(String prefix, LostCommands.Listener listener) {
+        var steps = Collections.synchronizedList(new ArrayList<Step>());
+        try (var workers = new WorkerPool("parvi-lost")) {
+            var cursor = "";
+            do {
+                var at = cursor;
+                var page = StoreRetries.get(() -> old.entities(StepLog.PREFIX, at, PAGE));
+                var logs = page.entities().stream()
+                        .filter(log -> EntityLogs.entityOf(log.entity()).startsWith(prefix))
+                        .toList();
+                workers.forEach(logs, log -> {
+                    try {
+                        steps.addAll(of(log));
+                    } catch (DamagedRecord damaged) {
+                        listener.onUnreadable(log.entity(), damaged.revision(), damaged.revision(), "damaged");
+                    }
+                });
+                cursor = page.next();
+            } while (!cursor.isEmpty());
+        }
+        return steps;
+    }
+
+    /** Returns whether the current store has had this event since before the fork. */
+    public boolean isKept(Origin.Event event) {
+        return event(current, event).isPresent();
+    }
+
+    private List<Step> of(EntityExtent log) {
+        var name = log.entity();
+        var byEvent = new LinkedHashMap<String, List<Logs.Entry>>();
+        for (var next = fork(log) + 1; next <= log.head(); ) {
+            var from = next;
+            var page = StoreRetries.get(() -> new StoreAdapter(old).read(name, from, log.head(), PAGE));
+            if (page.isEmpty()) break;
+            for (var entry : page)
+                byEvent.computeIfAbsent(entry.event().getOutcome().getIdempotencyKey(), first -> new ArrayList<>())
+                        .add(entry);
+            next = page.get(page.size() - 1).revision() + 1;
+        }
+        var steps = new ArrayList<Step>();
+        byEvent.forEach((key, entries) -> {
+            var results = resultsIn(entries);
+            if (!results.isEmpty()) steps.addAll(of(name, key, results));
+        });
+        return steps;
+    }
+
+    /** @param key that of the entries: the revision of the event, and perhaps a letter */
+    private List<Step> of(String log, String key, Map<String, Optional<StepResult>> results) {
+        var entity = EntityLogs.entityOf(log);
+        var consumer = log.substring(StepLog.PREFIX.length(), log.length() - entity.length() - 1);
+        var cause = new Origin.Event(consumer, Long.parseLong(key.replaceAll("\\D", "")), entity);
+        var lost = event(old, cause);
+        var again = event(current, cause).or(() -> at(current, entity, repetition.applyAsLong(cause)));
+        var oldKey = lost.map(event -> EventKeys.of(consumer, event)).orElse("");
+        var hasOtherKey = lost.isPresent()
+                && again.map(event -> !EventKeys.of(consumer, event).equals(oldKey))
+                        .orElse(!EventKeys.isNamed(lost.get()));
+        var done = resultsIn(again.map(event -> entries(log, event.shownRevision() + key.replaceAll("\\d", "")))
+                .orElse(List.of()));
+        var steps = new ArrayList<Step>();
+        results.forEach((step, result) -> steps.add(new Step(
+                cause,
+                step.substring(NAMED.length()),
+                oldKey,
+                result.orElse(null),
+                done.getOrDefault(step, Optional.empty()).isPresent() ? Status.REPEATED : Status.LOST,
+                hasOtherKey)));
+        return steps;
+    }
+
+    private List<Logs.Entry> entries(String log, String key) {
+        var logs = new StoreAdapter(current);
+        return StoreRetries.get(() -> logs.head(log).thenCompose(head -> logs.find(log, key, head)));
+    }
+
+    /** Returns the steps that were begun in these entries, each with the result that has ended it. */
+    private static Map<String, Optional<StepResult>> resultsIn(List<Logs.Entry> entries) {
+        var results = new LinkedHashMap<String, Optional<StepResult>>();
+        for (var entry : entries) {
+            var planned = entry.payload(PlannedSteps.getDefaultInstance());
+            for (var step : planned.getStepsList())
+                if (step.getReceiver().equals(OWN_CODE)) results.putIfAbsent(step.getName(), Optional.empty());
+            for (var result : planned.getResultsList())
+                if (result.getName().startsWith(NAMED))
+                    results.put(
+                            result.getName(), Optional.of(result).filter(each -> each.hasValue() || each.hasFailure()));
+        }
+        return results;
+    }
+
+    /** Returns the last entry that both logs have, or that one of them has removed. Most logs need one read in each store. */
+    private long fork(EntityExtent log) {
+        var shared = log.deleted();
+        var different = Math.min(log.head(), StoreRetries.get(() -> current.head(log.entity()))) + 1;
+        for (var next = different - 1; different - shared > 1; next = (shared + different) >>> 1) {
+            var ours = StoreRetries.event(current, log.entity(), next);
+            if (ours.isEmpty() || ours.equals(StoreRetries.event(old, log.entity(), next))) shared = next;
+            else different = next;
+        }
+        return shared;
+    }
+
+    private static Optional<Logs.Entry> event(EventStore store, Origin.Event event) {
+        return at(store, event.entity(), Generations.stored(event.revision()))
+                .filter(found -> found.shownRevision() == event.revision());
+    }
+
+    /** The comparison of commands has reported a damaged event. */
+    private static Optional<Logs.Entry> at(EventStore store, String entity, long place) {
+        try {
+            return place == 0
+                    ? Optional.empty()
+                    : StoreRetries.get(() -> new StoreAdapter(store).read(entity, place, place, 1)).stream()
+                            .findFirst();
+        } catch (DamagedRecord damaged) {
+            return Optional.empty();
+        }
+    }
+}

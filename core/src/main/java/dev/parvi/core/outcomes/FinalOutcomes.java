@@ -1,0 +1,272 @@
+package dev.parvi.core.outcomes;
+
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.CommandPipeline.Decision;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.KeySpelling;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.entity.Rejection;
+import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.OutcomeRecord;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the commands of consumers, timers and connectors for one entity, by the protocol in the package description. Commands that arrive during
+ * one round share the next. Not thread-safe.
+ */
+final class FinalOutcomes<P> {
+    private static final int ROUND_COMMANDS_MAX = 64;
+
+    /** A round takes no further command beyond these sizes, because stores limit an append. */
+    private static final int ROUND_BYTES_MAX = 128 << 10;
+
+    private static final int ROUND_EVENTS_MAX = 256;
+
+    private final Sequencer<P> sequencer;
+    private final Owner<P> owner;
+    private final CommandPipeline<?, ?> pipeline;
+    private final ArrayDeque<P> waiting = new ArrayDeque<>(2);
+
+    /** The commands of the current round, while their keys are looked up. */
+    private final List<P> lookingUp = new ArrayList<>(0);
+
+    /** The commands of the current round whose outcomes have no events, until these are stored. */
+    private final List<Answer<P>> unstored = new ArrayList<>(0);
+
+    /** Null until it is needed, and after a failed read. */
+    private @Nullable OutcomeLog log;
+
+    /** The last erasure or expiry when the log was read. */
+    private long forgotten;
+
+    private Instant writtenAt = Instant.EPOCH;
+
+    private boolean isBusy;
+
+    FinalOutcomes(Sequencer<P> sequencer, Owner<P> owner, CommandPipeline<?, ?> pipeline) {
+        this.sequencer = sequencer;
+        this.owner = owner;
+        this.pipeline = pipeline;
+    }
+
+    void submit(P pending) {
+        if (waiting.size() >= Sequencer.WAITING_MAX) {
+            owner.refuse(pending, new NotServing("too many commands of consumers wait for this entity"));
+            return;
+        }
+        waiting.addLast(pending);
+        if (!isBusy) nextRound();
+    }
+
+    void abandonUndecided(Consumer<P> onAbandoned) {
+        lookingUp.forEach(onAbandoned);
+        lookingUp.clear();
+        waiting.forEach(onAbandoned);
+        waiting.clear();
+    }
+
+    void abandon(Consumer<P> onAbandoned) {
+        unstored.forEach(answer -> onAbandoned.accept(answer.pending));
+        unstored.clear();
+    }
+
+    /** Look-ups read only stored events, so they wait for those of earlier rounds. */
+    private void nextRound() {
+        isBusy = !waiting.isEmpty();
+        if (!isBusy) return;
+        if (mayHaveChanged()) log = null;
+        forgotten = pipeline.forgotten();
+        if (log == null) owner.when(OutcomeLog.read(owner.logs(), owner.entity()), (read, failure) -> onRead(read));
+        else sequencer.whenStored(this::lookUp);
+    }
+
+    /** A removal replaces the last entry of the log after an erasure or expiry, and when it is old. */
+    private boolean mayHaveChanged() {
+        var window = pipeline.version().entity().type().retention().window();
+        return forgotten != pipeline.forgotten()
+                || window != null && writtenAt.plus(window.dividedBy(2)).isBefore(owner.now());
+    }
+
+    private void onRead(@Nullable OutcomeLog read) {
+        if (read == null) refuseAll();
+        else if (!waiting.isEmpty() && !settle(read)) return;
+        if (waiting.isEmpty()) isBusy = false;
+        else sequencer.whenStored(this::lookUp);
+    }
+
+    /** Appends the events of an open intent. Returns false if this release cannot apply them. */
+    private boolean settle(OutcomeLog read) {
+        log = read;
+        var intent = read.last().getEventsList();
+        var before = pipeline.version();
+        if (intent.isEmpty() || read.last().getRevision() != before.revision()) return true;
+        // The intent is from before a restore. Its owner cannot append any more, and lost events may have had its
+        // revisions.
+        if (intent.get(0).getGeneration() < pipeline.nextGeneration()) return true;
+        try {
+            for (var event : intent) pipeline.replay(event, pipeline.revision() + 1);
+        } catch (CommandPipeline.Unreplayable newer) {
+            owner.fail(new NotServing(
+                    "the events that another node has decided cannot be applied: " + newer.reason(), newer));
+            return false;
+        }
+        sequencer.append(intent, before);
+        return true;
+    }
+
+    private void refuseAll() {
+        log = null;
+        abandonUndecided(pending -> owner.refuse(pending, new NotServing("the key could not be looked up")));
+    }
+
+    /** Further commands with the same key wait for the next round, which finds the outcome of the first. */
+    private void lookUp() {
+        var keys = new HashSet<String>();
+        for (var each = waiting.iterator(); each.hasNext() && lookingUp.size() < ROUND_COMMANDS_MAX; ) {
+            var pending = each.next();
+            if (!keys.add(KeySpelling.unquoted(owner.command(pending).idempotencyKey()))) continue;
+            lookingUp.add(pending);
+            each.remove();
+        }
+        var found = lookingUp.stream().map(owner::command).map(this::find).toList();
+        owner.when(CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new)), (done, failure) -> {
+            if (failure != null) refuseAll();
+            if (lookingUp.isEmpty()) nextRound();
+            else decide(found.stream().map(CompletableFuture::join).toList());
+        });
+    }
+
+    /** The memory is read now, because commands of clients may push the outcome out of it. A deleted entity has none in memory. */
+    private CompletableFuture<Optional<OutcomeRecord>> find(EntityCommand command) {
+        var remembered = pipeline.remembered(command);
+        var withEvents = remembered.isEmpty() && (pipeline.isDeleted() || pipeline.mayHaveForgotten(command.again()))
+                ? owner.archive()
+                        .find(owner.entity(), command.idempotencyKey(), known -> OutcomeRecords.answers(known, command))
+                : CompletableFuture.completedFuture(remembered);
+        var stored = Objects.requireNonNull(log)
+                .find(command)
+                .thenCombine(withEvents, (first, second) -> first.or(() -> second));
+        return sequencer.orRemoved(command, stored);
+    }
+
+    private void decide(List<Optional<OutcomeRecord>> found) {
+        var commands = List.copyOf(lookingUp);
+        lookingUp.clear();
+        var round = new Round();
+        // The step is registered before the decisions, so that it waits only for the events before them.
+        var earlierStored = new CompletableFuture<Void>();
+        sequencer.deferAppends();
+        sequencer.whenStored(() -> earlierStored.complete(null));
+        var later = new ArrayList<P>();
+        for (var n = 0; n < commands.size(); n++) {
+            var pending = commands.get(n);
+            owner.onLookedUp(pending);
+            if (found.get(n).isPresent())
+                sequencer.answer(
+                        pending,
+                        pipeline.recall(owner.command(pending), found.get(n).get()),
+                        0);
+            else if (!later.isEmpty() || !round.add(pending)) later.add(pending);
+        }
+        for (var n = later.size() - 1; n >= 0; n--) waiting.addFirst(later.get(n));
+        if (!round.intent.isEmpty()) sequencer.append(round.intent, round.before);
+        if (round.intent.isEmpty() && unstored.isEmpty()) end();
+        else owner.when(earlierStored.thenCompose(stored -> round.store()), this::onStored);
+    }
+
+    private void onStored(@Nullable Optional<OutcomeLog> after, @Nullable Throwable failure) {
+        if (after == null || after.isEmpty()) {
+            owner.fail(
+                    failure != null
+                            ? failure
+                            : new NotServing("a purge or another owner has changed " + owner.entity()));
+            return;
+        }
+        log = after.get();
+        writtenAt = owner.now();
+        var answers = List.copyOf(unstored);
+        unstored.clear();
+        answers.forEach(answer -> owner.answer(answer.pending, answer.outcome, 0));
+        end();
+    }
+
+    private void end() {
+        sequencer.resumeAppends();
+        nextRound();
+    }
+
+    /** The decisions that are stored with one append to the log. */
+    private final class Round {
+        private final CommandPipeline.Version<?, ?> before = pipeline.version();
+        private final OutcomeLog read = Objects.requireNonNull(log);
+        private final List<OutcomeRecord> outcomes = new ArrayList<>();
+        private final List<EventRecord> intent = new ArrayList<>();
+        private long bytes;
+        private int decided;
+
+        /** Decides the command. Returns false, and changes nothing, if it must wait for the next round. */
+        boolean add(P pending) {
+            if (bytes > ROUND_BYTES_MAX || intent.size() > ROUND_EVENTS_MAX) return false;
+            var command = owner.command(pending);
+            var decision = owner.decide(pending);
+            decided++;
+            if (decision instanceof Decision.Append append) {
+                intent.addAll(append.events());
+                append.events().forEach(event -> bytes += event.getSerializedSize());
+                sequencer.answer(pending, append.outcome(), append.events().size());
+                return true;
+            }
+            var outcome = ((Decision.Answer) decision).outcome();
+            if (RetryPolicy.of(command, outcome) != RetryPolicy.Verdict.FINAL) {
+                sequencer.answer(pending, outcome, 0);
+                return true;
+            }
+            // The outcome would be final although it depends on events that may become void.
+            if (!intent.isEmpty()) return false;
+            var record = outcome instanceof CommandOutcome.Completed completed
+                    ? OutcomeRecords.of(command, completed.reply(), completed.revision(), owner.now())
+                    : OutcomeRecords.of(command, (Rejection) outcome, before.shownRevision(), owner.now());
+            // A tombstone is final anyway. If clients could add to the log after it, they could interrupt each purge.
+            if (!pipeline.isDeleted()) outcomes.add(record);
+            else if (!command.origin().isWebhook()) outcomes.add(OutcomeRecords.erased(record));
+            bytes += record.getSerializedSize();
+            unstored.add(new Answer<>(pending, outcome));
+            return true;
+        }
+
+        /**
+         * Returns an empty result if this owner is outdated. The append of an intent's events finds that out too. But an outdated owner must not
+         * follow an entry of a later revision, which may be open.
+         */
+        CompletableFuture<Optional<OutcomeLog>> store() {
+            // No append is fenced here, but a purge may have moved the outcomes that the look-up has not found.
+            if (outcomes.isEmpty() && intent.isEmpty()) return read.ifUnchanged();
+            var revision = before.revision();
+            // An intent that can never be completed would stay open. The next attempts of several commands hardly share
+            // a round again.
+            var tooLarge = "the command has more events than the store accepts in one append";
+            if (!intent.isEmpty() && !owner.logs().fits(intent))
+                return CompletableFuture.failedFuture(
+                        decided == 1 ? Rejection.of(Rejection.Code.ENTITY_FAILED, tooLarge) : new NotServing(tooLarge));
+            var head = outcomes.isEmpty() && read.last().getRevision() <= revision
+                    ? CompletableFuture.completedFuture(revision)
+                    : owner.logs().head(owner.entity());
+            return head.thenCompose(stored -> stored == revision
+                    ? read.append(revision, outcomes, intent)
+                    : CompletableFuture.completedFuture(Optional.empty()));
+        }
+    }
+
+    private record Answer<P>(P pending, CommandOutcome outcome) {}
+}

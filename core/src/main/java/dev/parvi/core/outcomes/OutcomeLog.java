@@ -1,0 +1,96 @@
+package dev.parvi.core.outcomes;
+
+import dev.parvi.core.logs.Logs;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.OutcomeEntry;
+import dev.parvi.protobuf.OutcomeRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The log that decides the outcomes of the commands that consumers send to one entity, as it was when it was read.
+ *
+ * @param last the entry at the head
+ */
+public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
+    /** The start of the names of these logs. Entity types cannot have such a name. */
+    public static final String PREFIX = ".outcomes/";
+
+    /** Reads the end of the log of this entity. */
+    public static CompletableFuture<OutcomeLog> read(Logs logs, String entity) {
+        var name = PREFIX + entity;
+        var none = OutcomeEntry.getDefaultInstance();
+        return logs.recover(name)
+                .thenCompose(head -> head == 0
+                        ? CompletableFuture.completedFuture(new OutcomeLog(logs, name, 0, none))
+                        : logs.read(name, head, head, 1)
+                                .thenApply(read -> new OutcomeLog(
+                                        logs, name, head, read.get(0).payload(none))));
+    }
+
+    /**
+     * Returns the outcome of an earlier attempt, if it has no events or they were purged. A consumer may choose the same key for several of its
+     * events. Each of them then has its own rejection, and they share an accepted command, which has no origin here.
+     */
+    CompletableFuture<Optional<OutcomeRecord>> find(EntityCommand command) {
+        if (!last.getHasOutcomes()) return CompletableFuture.completedFuture(Optional.empty());
+        return logs.find(name, command.idempotencyKey(), head).thenApply(found -> {
+            var outcomes =
+                    found.stream().map(entry -> entry.event().getOutcome()).toList();
+            return outcomes.stream()
+                    .filter(outcome ->
+                            outcome.getOrigin().equals(command.origin().name()))
+                    .findFirst()
+                    .or(() -> outcomes.stream()
+                            .filter(outcome -> !outcome.hasOrigin()
+                                    || outcome.getRequestDigest().isEmpty()
+                                            && OutcomeRecords.prevents(outcome, command))
+                            .findFirst());
+        });
+    }
+
+    /** Returns this log, or an empty result if it has changed since it was read. */
+    CompletableFuture<Optional<OutcomeLog>> ifUnchanged() {
+        return logs.head(name).thenApply(stored -> stored == head ? Optional.of(this) : Optional.empty());
+    }
+
+    /**
+     * Appends outcomes without events, and then an intent. Returns the log with them, or an empty result if it has changed since it was read.
+     *
+     * @param revision the revision of the entity on which they were decided
+     * @param intent the events that are appended to the entity next, if any
+     */
+    public CompletableFuture<Optional<OutcomeLog>> append(
+            long revision, List<OutcomeRecord> outcomes, List<EventRecord> intent) {
+        var entry = OutcomeEntry.newBuilder()
+                .setRevision(revision)
+                .setHasOutcomes(last.getHasOutcomes() || !outcomes.isEmpty())
+                .build();
+        var events = new ArrayList<EventRecord>();
+        for (var outcome : outcomes)
+            events.add(Logs.event(entry)
+                    .setTimeMillis(outcome.getTimeMillis())
+                    .setOutcome(outcome)
+                    .build());
+        if (!intent.isEmpty() || outcomes.isEmpty())
+            events.add(
+                    Logs.event(entry.toBuilder().addAllEvents(intent).build()).build());
+        var after = new OutcomeLog(logs, name, head + events.size(), entry);
+        return logs.append(name, head, events).thenApply(isStored -> isStored ? Optional.of(after) : Optional.empty());
+    }
+
+    /**
+     * Returns an event of such a log without its intent, for a copy in another store. No owner can still append the events there, and the entity may
+     * have been copied before they were decided.
+     */
+    public static EventRecord withoutIntent(Logs.Entry stored) {
+        var entry = stored.payload(OutcomeEntry.getDefaultInstance());
+        return stored.event().toBuilder()
+                .setPayload(entry.toBuilder().clearEvents().build().toByteString())
+                .build();
+    }
+}

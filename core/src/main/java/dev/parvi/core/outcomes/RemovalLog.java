@@ -1,0 +1,162 @@
+package dev.parvi.core.outcomes;
+
+import com.google.protobuf.StringValue;
+import dev.parvi.core.logs.LastEntry;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.KeySpelling;
+import dev.parvi.entity.KeyTimes;
+import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.RemovalEntry;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * What remains of the removed outcomes of one entity, as it was when it was read: the latest time of their keys, and copies without content
+ * of those that were erased before their time. It is appended before the outcomes are removed, and read after they were not found.
+ *
+ * @param last the entry at the head
+ */
+public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
+    /** The start of the names of these logs. Entity types cannot have such a name. */
+    public static final String PREFIX = ".removed/";
+
+    public static CompletableFuture<RemovalLog> read(Logs logs, String entity) {
+        var name = PREFIX + entity;
+        return LastEntry.read(logs, name, RemovalEntry.getDefaultInstance())
+                .thenApply(last -> new RemovalLog(logs, name, last.head(), last.message()));
+    }
+
+    /** Returns the outcome for a command whose key is neither with the events nor in the {@link OutcomeLog}. */
+    static CompletableFuture<Optional<OutcomeRecord>> find(Logs logs, EntityCommand command, Instant now) {
+        var wanted = new Wanted(
+                command.idempotencyKey(), command.origin(), accepted -> OutcomeRecords.answers(accepted, command));
+        return find(logs, command.entity(), wanted, KeyTimes.of(command, now))
+                .thenApply(found -> found.map(copy ->
+                        command.hasFinalOutcome() && copy.hasOrigin() ? copy : OutcomeRecords.expired(command)));
+    }
+
+    /** Returns whether a client's key that is not with the events may have had an outcome. */
+    public static CompletableFuture<Boolean> covers(Logs logs, String entity, String key, Origin origin) {
+        return find(logs, entity, new Wanted(key, origin, origin::finds), KeyTimes.inKey(key))
+                .thenApply(Optional::isPresent);
+    }
+
+    /** Returns a copy, or an empty record if the key is too old. A digest is stored before its copy is removed, so it is read last. */
+    private static CompletableFuture<Optional<OutcomeRecord>> find(
+            Logs logs, String entity, Wanted wanted, long keyMillis) {
+        var search = copyOrExpired(logs, entity, wanted, keyMillis);
+        if (wanted.origin.event().isPresent() && !KeyTimes.isChosen(wanted.key, wanted.origin)) return search;
+        return search.thenCompose(
+                found -> found.filter(OutcomeRecord::hasOrigin).isPresent()
+                        ? search
+                        : RemovedKeys.find(logs, entity, wanted).thenApply(digest -> digest.or(() -> found)));
+    }
+
+    /** The copy may be removed meanwhile, so the times are read after it. */
+    private static CompletableFuture<Optional<OutcomeRecord>> copyOrExpired(
+            Logs logs, String entity, Wanted wanted, long keyMillis) {
+        var origin = wanted.origin;
+        return read(logs, entity)
+                .thenCompose(log -> !log.last.getHasOutcomes()
+                        ? CompletableFuture.completedFuture(log.ifExpired(origin, keyMillis))
+                        : wanted.findIn(logs, log.name, log.head)
+                                .thenCompose(copy -> copy.isPresent()
+                                        ? CompletableFuture.completedFuture(copy)
+                                        : read(logs, entity).thenApply(later -> later.ifExpired(origin, keyMillis))));
+    }
+
+    /**
+     * The copy that a sender looks for. It prefers its own.
+     *
+     * @param shares tests the copies of commands that had events
+     */
+    record Wanted(String key, Origin origin, Predicate<OutcomeRecord> shares) {
+        CompletableFuture<Optional<OutcomeRecord>> findIn(Logs logs, String name, long head) {
+            return logs.find(name, digest(key), head)
+                    .thenApply(found -> found.stream()
+                            .filter(entry -> isOwn(entry.event().getOutcome())
+                                    || entry.payload(RemovalEntry.getDefaultInstance())
+                                                    .getShared()
+                                            && shares.test(entry.event().getOutcome()))
+                            .map(entry -> entry.event().getOutcome())
+                            .max(Comparator.comparing(this::isOwn)));
+        }
+
+        private boolean isOwn(OutcomeRecord copy) {
+            return Origin.of(copy).equals(origin);
+        }
+    }
+
+    private Optional<OutcomeRecord> ifExpired(Origin origin, long keyMillis) {
+        return keyMillis != KeyTimes.NONE && keyMillis <= horizonOf(origin)
+                ? Optional.of(OutcomeRecord.getDefaultInstance())
+                : Optional.empty();
+    }
+
+    /** Returns the latest time of a removed key of this kind of sender. */
+    public long horizonOf(Origin origin) {
+        if (origin.isWebhook()) return last.getWebhookMillis();
+        if (origin.isConnector()) return last.getConnectorMillis();
+        return origin.hasFinalOutcomes() ? last.getConsumerMillis() : last.getClientMillis();
+    }
+
+    /** Adds the time of an outcome's key to those that {@link #advance} gets. */
+    public static void include(OutcomeRecord outcome, RemovalEntry.Builder times) {
+        var origin = Origin.of(outcome);
+        var millis = KeyTimes.of(outcome);
+        if (origin.isWebhook()) times.setWebhookMillis(Math.max(times.getWebhookMillis(), millis));
+        else if (origin.isConnector()) times.setConnectorMillis(Math.max(times.getConnectorMillis(), millis));
+        else if (origin.hasFinalOutcomes()) times.setConsumerMillis(Math.max(times.getConsumerMillis(), millis));
+        else times.setClientMillis(Math.max(times.getClientMillis(), millis));
+    }
+
+    /** Announces that outcomes with keys up to these times will be removed. Returns false if the log has changed since it was read. */
+    public CompletableFuture<Boolean> advance(RemovalEntry times) {
+        var next = last.toBuilder()
+                .setClientMillis(Math.max(last.getClientMillis(), times.getClientMillis()))
+                .setConnectorMillis(Math.max(last.getConnectorMillis(), times.getConnectorMillis()))
+                .setWebhookMillis(Math.max(last.getWebhookMillis(), times.getWebhookMillis()))
+                .clearShared();
+        if (times.getConsumerMillis() != KeyTimes.NONE)
+            next.setConsumerMillis(Math.max(last.getConsumerMillis() + 1, times.getConsumerMillis()));
+        return logs.append(name, head, List.of(Logs.event(next.build()).build()));
+    }
+
+    /**
+     * Appends copies of outcomes without their content and keys. Returns false if the log has changed since it was read.
+     *
+     * @param areShared whether the commands had events
+     */
+    public CompletableFuture<Boolean> keep(List<OutcomeRecord> outcomes, boolean areShared, boolean areSendersDone) {
+        var entry = last.toBuilder().setHasOutcomes(true).setShared(areShared).build();
+        var copies = outcomes.stream()
+                .map(outcome -> Logs.event(entry)
+                        .setTimeMillis(outcome.getTimeMillis())
+                        .setOutcome(copy(outcome).setSenderDone(areSendersDone))
+                        .build())
+                .toList();
+        return logs.append(name, head, copies);
+    }
+
+    static OutcomeRecord.Builder copy(OutcomeRecord outcome) {
+        var origin = Origin.of(outcome);
+        return OutcomeRecords.erased(outcome).toBuilder()
+                .setIdempotencyKey(digest(outcome.getIdempotencyKey()))
+                .setKeyMillis(KeyTimes.of(outcome))
+                .setKeyChosen(KeyTimes.hasChosenKey(outcome))
+                .setOrigin(origin.hasFinalOutcomes() ? origin.name() : Origin.CLIENT.name());
+    }
+
+    private static String digest(String key) {
+        var digest = OutcomeRecords.digest(StringValue.of(KeySpelling.unquoted(key)));
+        return HexFormat.of().formatHex(digest.toByteArray());
+    }
+}

@@ -1,0 +1,22 @@
+package dev.parvi.core.ownership;
+
+import java.util.concurrent.CompletableFuture;
+
+/** Whether a node still owns its entities. Thread-safe. The futures fail with {@link dev.parvi.entity.NotServing}, and their stages must be quick. */
+public interface Ownership {
+    /** For a process that shares its entities with no other. */
+    Ownership ALWAYS = () -> true;
+
+    /** Returns whether no other node can have taken over an entity of this one until now. False only means that this is unknown. */
+    boolean isCertain();
+
+    /** Completes when it is known that no other node had taken over an entity of this one at the time of the call. */
+    default CompletableFuture<Void> confirm() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Completes when this node may load an entity: it is a member, and no lost node can still write it or answer for it. */
+    default CompletableFuture<Void> awaitTakeOver() {
+        return CompletableFuture.completedFuture(null);
+    }
+}

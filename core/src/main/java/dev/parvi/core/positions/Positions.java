@@ -1,0 +1,237 @@
+package dev.parvi.core.positions;
+
+import dev.parvi.core.logs.Logs;
+import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.ConsumerPosition.Stage;
+import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.protobuf.ImportMark;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Changes the positions of consumers from outside of their workers. A worker notices it by the fence of its position, on whatever node it runs. */
+public final class Positions {
+    /** The reason of a stop after an import. */
+    public static final String IMPORTED =
+            "events were imported, and the export does not say which of them the consumer has handled";
+
+    /** The last position of a quarter. */
+    public static final ConsumerPosition DIVIDED =
+            ConsumerPosition.newBuilder().setStage(Stage.DIVIDED).build();
+
+    /** The stored time of the next attempt for an event that has not failed. */
+    public static final long AT_ONCE = 1;
+
+    private static final String IMPORTS = PositionLog.PREFIX + ".imports/";
+
+    private final DeliveryStore store;
+
+    public Positions(DeliveryStore store) {
+        this.store = store;
+    }
+
+    /** What an operator does with an event that is held. */
+    public enum Resolution {
+        /** Deliver it again now. */
+        RETRY,
+        /** Leave it out. */
+        SKIP,
+        /** Deliver it again now, and continue where Parvi has {@linkplain Withheld withheld} it. */
+        FORCE
+    }
+
+    /** Returns the reason of a stop after a lost cursor. */
+    public static String lost(DeliveryStore.CursorLost lost) {
+        return "its position is not valid in this store, as after a restore on another server: " + lost.getMessage();
+    }
+
+    /** Returns how far the parts of this quarter have replaced it. */
+    public CompletableFuture<Stage> stageOf(String consumer, int quarter) {
+        return new PositionLog(store, consumer, quarter).read().thenApply(Positions::stageOf);
+    }
+
+    private static Stage stageOf(Optional<ConsumerPosition> stored) {
+        return stored.map(ConsumerPosition::getStage).orElse(Stage.UNDIVIDED);
+    }
+
+    /** Returns whether the parts of this quarter have replaced it. */
+    public CompletableFuture<Boolean> isDivided(String consumer, int quarter) {
+        return stageOf(consumer, quarter).thenApply(Stage.DIVIDED::equals);
+    }
+
+    /** Returns whether a position says that the parts of its quarter have replaced it. */
+    public static boolean isDivided(Optional<ConsumerPosition> stored) {
+        return stageOf(stored) == Stage.DIVIDED;
+    }
+
+    /** Returns the worker that has the position and the timers of this entity. */
+    public CompletableFuture<Integer> workerOf(String consumer, String entity) {
+        var quarter = store.workerOf(entity);
+        return isDivided(consumer, quarter)
+                .thenApply(isDivided -> isDivided ? Workers.partOf(store.sliceOf(entity)) : quarter);
+    }
+
+    /**
+     * Resolves the held event of an entity. Returns whether the consumer holds it.
+     *
+     * @param revision that of the held event, so that a repeated request does not affect the next one; 0 for any
+     */
+    public CompletableFuture<Boolean> resolve(String consumer, String entity, long revision, Resolution resolution) {
+        return change(consumer, store.workerOf(entity), stored -> {
+            var position = stored.orElse(ConsumerPosition.getDefaultInstance());
+            return IntStream.range(0, position.getHeldCount())
+                    .filter(n -> position.getHeld(n).getEntity().equals(entity))
+                    .filter(n ->
+                            revision == 0 || revision == position.getHeld(n).getRevision())
+                    .mapToObj(n -> position.toBuilder()
+                            .setHeld(n, resolved(position.getHeld(n), resolution))
+                            .build())
+                    .findFirst();
+        });
+    }
+
+    private static HeldEntity resolved(HeldEntity held, Resolution resolution) {
+        // A repeated request finds no failure.
+        var hasThrown = held.getAttempts() > 0 && !Withheld.isDifference(held.getFailure());
+        var asksAgain = held.getAsksAgain() || resolution == Resolution.FORCE && hasThrown;
+        return HeldEntity.newBuilder()
+                .setEntity(held.getEntity())
+                .setRevision(held.getRevision() + (resolution == Resolution.SKIP ? 1 : 0))
+                .setLastRevision(held.getLastRevision())
+                .setForced(resolution == Resolution.FORCE || resolution == Resolution.RETRY && held.getForced())
+                .setAsksAgain(asksAgain && resolution != Resolution.SKIP)
+                .setRetryMillis(AT_ONCE)
+                .build();
+    }
+
+    /**
+     * Moves a consumer to the first event or past the last one. Held entities are released, and a stopped consumer runs again. Without a mark,
+     * consumers with transactions do not skip events that they have handled.
+     *
+     * @param toEnd whether to leave out all events that are stored now
+     */
+    public CompletableFuture<Void> reset(String consumer, boolean toEnd) {
+        return (toEnd ? store.feedEnd() : CompletableFuture.completedFuture(""))
+                .thenCompose(cursor -> changeAll(
+                        consumer,
+                        position -> ConsumerPosition.newBuilder()
+                                .setCursor(cursor)
+                                .addAllRefused(position.getRefusedList())
+                                // The end of a delayed feed is before the events that were delivered early.
+                                .putAllAhead(toEnd ? position.getAheadMap() : Map.of())
+                                .build()));
+    }
+
+    /** Records that entities of this type are about to be imported. */
+    public static CompletableFuture<Void> beforeImport(Logs logs, String entityType) {
+        return logs.recover(IMPORTS + entityType)
+                .thenCompose(head -> isOpen(head)
+                        ? CompletableFuture.completedFuture(null)
+                        : mark(logs, entityType, head).thenCompose(any -> beforeImport(logs, entityType)));
+    }
+
+    /** Returns whether entities of this type were imported, and its consumers are not stopped yet. */
+    public CompletableFuture<Boolean> isImported(String entityType) {
+        return store.head(IMPORTS + entityType).thenApply(Positions::isOpen);
+    }
+
+    /**
+     * Stops the consumers of a type if its entities were imported. Consumers that a later release adds start as usual.
+     *
+     * @param consumers those of this release; the store knows those of others
+     */
+    public CompletableFuture<Void> stopAfterImport(String entityType, List<String> consumers) {
+        return stopAfterImport(entityType, consumers, List.of());
+    }
+
+    /** Ends an import of the type. The consumers whose positions it has restored go on, and the others stop. */
+    public CompletableFuture<Void> continueAfterImport(String entityType, List<String> restored) {
+        return stopAfterImport(entityType, List.of(), restored);
+    }
+
+    private CompletableFuture<Void> stopAfterImport(String entityType, List<String> consumers, List<String> restored) {
+        return store.head(IMPORTS + entityType).thenCompose(head -> {
+            if (!isOpen(head)) return CompletableFuture.completedFuture(null);
+            return store.consumersOf(entityType)
+                    .thenCompose(
+                            declared -> CompletableFuture.allOf(Stream.concat(consumers.stream(), declared.stream())
+                                    .filter(consumer -> !restored.contains(consumer))
+                                    .distinct()
+                                    .map(consumer -> stopWhileImported(consumer, entityType))
+                                    .toArray(CompletableFuture<?>[]::new)))
+                    .thenCompose(stopped -> mark(store, entityType, head))
+                    .thenAccept(any -> {});
+        });
+    }
+
+    /** The mark is read after the position: a slow caller must not stop a consumer that another has stopped and an operator has reset. */
+    private CompletableFuture<Void> stopWhileImported(String consumer, String entityType) {
+        return CompletableFuture.allOf(IntStream.range(0, DeliveryStore.WORKERS)
+                .mapToObj(worker -> changeLater(
+                        consumer,
+                        worker,
+                        stored -> isImported(entityType).thenApply(isImported -> {
+                            var position = stored.orElse(ConsumerPosition.getDefaultInstance());
+                            return isImported && position.getStopped().isEmpty()
+                                    ? Optional.of(position.toBuilder()
+                                            .setStopped(IMPORTED)
+                                            .build())
+                                    : Optional.empty();
+                        })))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static boolean isOpen(long marks) {
+        return marks % 2 == 1;
+    }
+
+    private static CompletableFuture<Boolean> mark(Logs logs, String entityType, long head) {
+        return logs.append(
+                IMPORTS + entityType,
+                head,
+                List.of(Logs.event(ImportMark.getDefaultInstance()).build()));
+    }
+
+    private CompletableFuture<Void> changeAll(String consumer, UnaryOperator<ConsumerPosition> change) {
+        return CompletableFuture.allOf(IntStream.range(0, DeliveryStore.WORKERS)
+                .mapToObj(worker -> change(
+                        consumer,
+                        worker,
+                        stored -> Optional.of(change.apply(stored.orElse(ConsumerPosition.getDefaultInstance())))))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Boolean> change(
+            String consumer, int worker, Function<Optional<ConsumerPosition>, Optional<ConsumerPosition>> change) {
+        return changeLater(consumer, worker, change.andThen(CompletableFuture::completedFuture));
+    }
+
+    /** Changes the position of a worker, or those of its parts. Returns false if the function has no new position. */
+    private CompletableFuture<Boolean> changeLater(
+            String consumer,
+            int worker,
+            Function<Optional<ConsumerPosition>, CompletableFuture<Optional<ConsumerPosition>>> change) {
+        var log = new PositionLog(store, consumer, worker);
+        return log.recover().thenCompose(stored -> {
+            if (isDivided(stored))
+                return Workers.partsOf(worker).stream()
+                        .map(part -> changeLater(consumer, part, change))
+                        .reduce((some, other) -> some.thenCombine(other, Boolean::logicalOr))
+                        .orElseThrow();
+            return change.apply(stored)
+                    .thenCompose(after -> after.isEmpty()
+                            ? CompletableFuture.completedFuture(false)
+                            : log.write(after.get().toBuilder()
+                                            .setStage(stageOf(stored))
+                                            .build())
+                                    .thenCompose(isStored -> isStored
+                                            ? CompletableFuture.completedFuture(true)
+                                            : changeLater(consumer, worker, change)));
+        });
+    }
+}

@@ -1,0 +1,406 @@
+package dev.parvi.core.workers;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.delivery.WorkerHost.Observer.Part;
+import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.HandledMarks;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.timers.CommandEnvelopes;
+import dev.parvi.core.timers.CronTimes;
+import dev.parvi.core.timers.Schedule.Change;
+import dev.parvi.core.timers.Schedule.Postponement;
+import dev.parvi.core.timers.Schedule.Timer;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.Failures;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the commands of one worker's timers. A timer stays in the store until its command has an outcome, so another worker may send it again, with
+ * the same key. A timer that recurs is then postponed to its next time. Not thread-safe.
+ *
+ * <p>An event may cancel or replace a timer. When a timer is due, the revision of its entity is therefore read from the store, and the timer waits
+ * until all events up to it are handled. The worker knows this of entities whose events it has delivered. Of others, it knows that they have no
+ * undelivered events once it has read the feed to its end, late enough for their last event to be in it. The time of that event does
+ * not show this, because it is from another clock.
+ */
+final class DueTimers {
+    /** Limits the load after an outage, when many timers are late. */
+    private static final int RUNNING_MAX = 64;
+
+    private static final int DUE_MAX = 1_000;
+
+    /** The store is read at least as often, because the clock may have been wrong when the next time was computed. */
+    private static final Duration READ_EVERY = Duration.ofSeconds(5);
+
+    private static final Duration STORE_PAUSE = Duration.ofSeconds(1);
+
+    private static final Duration READ_AHEAD =
+            READ_EVERY.plus(DeliveryStore.FEED_DELAY_MAX).plusSeconds(1);
+    private static final Duration SEEN_FOR = Duration.ofMinutes(10);
+    private static final int SEEN_MAX = 50_000;
+
+    private static final Duration RETRY_MIN = Duration.ofMillis(250);
+    private static final Duration RETRY_MAX = Duration.ofMinutes(5);
+    private static final Duration HELD_MIN = Duration.ofSeconds(1);
+    private static final Duration HELD_MAX = Duration.ofSeconds(30);
+
+    private final WorkerHost host;
+    private final String consumer;
+    private final PositionLog log;
+    private final String owner;
+    private final Lanes lanes;
+    private final long startedMillis;
+    private final Map<Name, Due> due = new LinkedHashMap<>();
+    private final List<Timer> done = new ArrayList<>();
+    private final List<Postponement> later = new ArrayList<>();
+
+    /** The number of changes of each timer that are not stored yet. */
+    private final Map<Name, Integer> changing = new HashMap<>();
+
+    /** The timers whose changes were stored during the current request, which may still return them. */
+    private final Set<Name> changed = new HashSet<>();
+
+    /** By entity, oldest first. */
+    private final Map<String, Seen> seen = new LinkedHashMap<>();
+
+    /** The entities of timers that are due soon, if nothing is known of them. */
+    private final Set<String> unseen = new LinkedHashSet<>();
+
+    /** One request at a time, so that a read never returns a timer that is being removed or postponed. */
+    private @Nullable CompletableFuture<Consumer<Tick>> request;
+
+    /** No stored timer that is not known here is due earlier. */
+    private long nextMillis;
+
+    private long readAt;
+    private long pausedUntil;
+
+    /** The uptime at which the last read that reached the end of the feed began, less the delay that it reported. */
+    private long feedEndAt = -1;
+
+    DueTimers(WorkerHost host, String consumer, PositionLog log, Lanes lanes, Tick now) {
+        this.host = host;
+        this.consumer = consumer;
+        this.log = log;
+        this.owner = log.name();
+        this.lanes = lanes;
+        this.startedMillis = now.millis();
+    }
+
+    /** Takes changes that will be stored. The timers that they replace are not sent any more. */
+    void onChanging(List<Change> changes) {
+        for (var change : changes) changing.merge(new Name(change.entity(), change.name()), 1, Integer::sum);
+        if (!changes.isEmpty()) due.values().removeIf(each -> each.attempt == null && isChanging(each.timer));
+    }
+
+    /** Takes changes that were stored. */
+    void onChanged(List<Change> changes) {
+        for (var change : changes) {
+            var name = new Name(change.entity(), change.name());
+            changing.computeIfPresent(name, (any, count) -> count == 1 ? null : count - 1);
+            if (request != null) changed.add(name);
+            if (!change.isCancellation()) nextMillis = Math.min(nextMillis, change.timeMillis());
+        }
+    }
+
+    void onFeedEnd(Tick begun, long delayMillis) {
+        feedEndAt = Math.max(feedEndAt, begun.uptime() - delayMillis);
+    }
+
+    boolean hasDue() {
+        return !due.isEmpty();
+    }
+
+    private boolean isChanging(Timer timer) {
+        return Name.isIn(changing.keySet(), timer);
+    }
+
+    /** Returns the uptime of the next call that is needed. */
+    long advance(Tick now) {
+        if (request != null && request.isDone()) finishRequest(request, now);
+        var running = (int) due.values().stream().filter(Due::isRunning).count();
+        for (var each = due.values().iterator(); each.hasNext(); ) {
+            var timer = each.next();
+            var wasRunning = timer.isRunning();
+            if (timer.isOver(running < RUNNING_MAX, now)) each.remove();
+            running += (timer.isRunning() ? 1 : 0) - (wasRunning ? 1 : 0);
+        }
+        if (request != null) return Tick.NEVER;
+        if (pausedUntil > now.uptime()) return pausedUntil;
+        var nextAt = Math.min(
+                readAt, now.uptime() + Math.min(READ_EVERY.toMillis(), Math.max(0, nextMillis - now.millis())));
+        if (!done.isEmpty() || !later.isEmpty()) request = host.watch(settle());
+        else if (running >= RUNNING_MAX || due.size() >= DUE_MAX) return Tick.NEVER;
+        else if (nextAt <= now.uptime()) request = host.watch(read(now));
+        else if (!unseen.isEmpty()) request = host.watch(look());
+        return request == null ? nextAt : Tick.NEVER;
+    }
+
+    private void finishRequest(CompletableFuture<Consumer<Tick>> ended, Tick now) {
+        request = null;
+        var failure = Failures.of(ended);
+        if (failure == null) {
+            host.observer().onProgress(Part.TIMERS);
+            ended.join().accept(now);
+        } else {
+            host.observer().onBlocked(Part.TIMERS, "cannot read or change its timers: " + failure);
+            pausedUntil = now.after(STORE_PAUSE);
+            nextMillis = 0;
+        }
+        changed.clear();
+    }
+
+    private CompletableFuture<Consumer<Tick>> read(Tick now) {
+        // Timers that are stored from now on lower it again.
+        nextMillis = Long.MAX_VALUE;
+        readAt = now.after(READ_EVERY);
+        var max = due.size() + changing.size() + RUNNING_MAX;
+        return host.store()
+                .schedule()
+                .due(owner, now.millis() + READ_AHEAD.toMillis(), max)
+                .thenApply(timers -> at -> onRead(timers, timers.size() == max, at));
+    }
+
+    private void onRead(List<Timer> timers, boolean isFull, Tick now) {
+        for (var oldest = seen.values().iterator();
+                oldest.hasNext() && oldest.next().inFeedAt < now.uptime() - SEEN_FOR.toMillis(); ) oldest.remove();
+        unseen.clear();
+        var settled = new HashSet<>(done);
+        later.forEach(each -> settled.add(each.timer()));
+        for (var timer : timers) {
+            var name = new Name(timer.entity(), timer.name());
+            var known = due.get(name);
+            if (timer.timeMillis() > now.millis() && needsLook(timer.entity())) unseen.add(timer.entity());
+            if (timer.timeMillis() > now.millis()) nextMillis = Math.min(nextMillis, timer.timeMillis());
+            else if (isChanging(timer) || Name.isIn(changed, timer) || known != null && !known.timer.equals(timer))
+                nextMillis = Math.min(nextMillis, now.millis() + RETRY_MIN.toMillis());
+            else if (known == null && !settled.contains(timer)) due.put(name, new Due(timer));
+        }
+        if (isFull)
+            nextMillis = Math.min(nextMillis, timers.get(timers.size() - 1).timeMillis());
+    }
+
+    private boolean needsLook(String entity) {
+        return lanes.handledRevision(entity) == 0 && !seen.containsKey(entity) && seen.size() < SEEN_MAX;
+    }
+
+    /** Reads the revisions of entities before their timers are due, so that the wait for the feed is over by then. */
+    private CompletableFuture<Consumer<Tick>> look() {
+        var heads = new LinkedHashMap<String, CompletableFuture<Long>>();
+        unseen.stream()
+                .limit(RUNNING_MAX)
+                .forEach(entity -> heads.put(entity, host.store().head(entity)));
+        unseen.clear();
+        return CompletableFuture.allOf(heads.values().toArray(CompletableFuture<?>[]::new))
+                .handle((read, failure) -> now -> heads.forEach((entity, head) -> {
+                    if (!head.isCompletedExceptionally())
+                        seen.put(entity, new Seen(head.join(), now.after(DeliveryStore.FEED_DELAY_MAX)));
+                }));
+    }
+
+    /** Removes the timers whose commands have an outcome, and postpones the others. */
+    private CompletableFuture<Consumer<Tick>> settle() {
+        var schedule = host.store().schedule();
+        var postponed = List.copyOf(later);
+        var removal = done.isEmpty()
+                ? CompletableFuture.<Void>completedFuture(null)
+                : schedule.remove(owner, List.copyOf(done));
+        done.clear();
+        later.clear();
+        for (var each : postponed) nextMillis = Math.min(nextMillis, each.untilMillis());
+        return removal.thenCompose(removed -> postponed.isEmpty()
+                        ? CompletableFuture.completedFuture(null)
+                        : schedule.postpone(owner, postponed))
+                .thenApply(stored -> now -> {});
+    }
+
+    /** The heads of an entity and of the worker's log of positions. */
+    private record Head(long revision, long position) {}
+
+    /** A revision of an entity, and the uptime after which a read of the feed contains its event. */
+    private record Seen(long revision, long inFeedAt) {}
+
+    private record Name(String entity, String name) {
+        static boolean isIn(Set<Name> names, Timer timer) {
+            return names.contains(new Name(timer.entity(), timer.name()))
+                    || names.contains(new Name(timer.entity(), Change.ALL));
+        }
+    }
+
+    /** A timer whose time has come. */
+    private final class Due {
+        private final Timer timer;
+        private @Nullable CompletableFuture<Head> reading;
+
+        /** The revision up to which the events of the entity must be handled, once it is read. */
+        private long required = -1;
+
+        /** The head of the worker's log of positions, read after the timer. */
+        private long position;
+
+        /** The uptime after which a read of the feed contains these events. */
+        private long inFeedAt;
+
+        private @Nullable EntityCommand command;
+        private @Nullable CronTimes times;
+        private @Nullable CompletableFuture<CommandOutcome> attempt;
+        private Activity activity = Activity.within("");
+
+        Due(Timer timer) {
+            this.timer = timer;
+        }
+
+        boolean isRunning() {
+            return reading != null || attempt != null;
+        }
+
+        /** Takes the next step. Returns true if the timer is to be removed, postponed or read again. */
+        boolean isOver(boolean mayStart, Tick now) {
+            try {
+                if (attempt != null) return attempt.isDone() && onAnswered(attempt, now);
+                if (reading != null && !reading.isDone()) return false;
+                if (reading != null) onHead(reading.join(), now);
+                // The clock was set back.
+                if (timer.timeMillis() > now.millis()) {
+                    nextMillis = Math.min(nextMillis, timer.timeMillis());
+                    return true;
+                }
+                if (required >= 0 && isHandled()) {
+                    if (mayStart) send(now);
+                    return false;
+                }
+                var lane = lanes.of(timer.entity());
+                if (lane != null && lane.attempts() > 0) return postpone(HELD_MIN, HELD_MAX, now);
+                if (required < 0 && mayStart) reading = host.watch(readHead());
+                return required >= 0 && lane == null && makesRoom(now);
+            } catch (InvalidProtocolBufferException | RuntimeException failure) {
+                reading = null;
+                return retry(Failures.cause(failure).toString(), now);
+            }
+        }
+
+        private CompletableFuture<Head> readHead() {
+            return host.store()
+                    .head(timer.entity())
+                    .thenCompose(head -> head <= timer.revision()
+                            ? CompletableFuture.completedFuture(new Head(head, 0))
+                            : host.store().head(owner).thenApply(position -> new Head(head, position)));
+        }
+
+        private void onHead(Head head, Tick now) {
+            reading = null;
+            required = head.revision;
+            position = head.position;
+            var earlier = seen.get(timer.entity());
+            inFeedAt = earlier != null && earlier.revision >= required
+                    ? earlier.inFeedAt
+                    : now.after(DeliveryStore.FEED_DELAY_MAX);
+        }
+
+        /** Until the worker has caught up with the stored position, the timer may be from another worker that is repeating old events. */
+        private boolean isHandled() {
+            var handled = Math.max(timer.revision(), lanes.handledRevision(timer.entity()));
+            return log.head() >= position
+                    && (handled >= required || feedEndAt >= inFeedAt && lanes.of(timer.entity()) == null);
+        }
+
+        /** After an outage, many timers wait for the feed. They wait in the store, so that the next ones can begin to wait too. */
+        private boolean makesRoom(Tick now) {
+            if (due.size() < DUE_MAX / 2 || seen.size() >= SEEN_MAX || inFeedAt <= now.uptime()) return false;
+            seen.put(timer.entity(), new Seen(required, inFeedAt));
+            return later.add(new Postponement(timer, now.millis() + inFeedAt - now.uptime()));
+        }
+
+        private void send(Tick now) throws InvalidProtocolBufferException {
+            var stored = CommandEnvelopes.in(timer);
+            var clock = Instant.ofEpochMilli(now.millis());
+            // Timers without an origin are from earlier releases, and so from before any restore.
+            var origin = stored.getOrigin().isEmpty()
+                    ? Origin.ofEvent(consumer, timer.revision(), timer.entity())
+                    : new Origin(stored.getOrigin());
+            var opened = CommandEnvelopes.open(stored, host::type)
+                    .withOrigin(origin)
+                    .withDeadline(clock.plus(RetryPolicy.ATTEMPT_MAX));
+            times = CommandEnvelopes.timesOf(stored);
+            var sent = times == null ? opened : times.latest(opened, clock);
+            command = sent;
+            activity = host.observer()
+                    .onTimer(timer, sent, now.millis() - sent.notBefore().toEpochMilli());
+            attempt = host.watch(ask(sent.withTrace(activity.traceparent())));
+        }
+
+        /** An expired key is the outcome only if the command was sent before. Otherwise the timer is just late. */
+        private CompletableFuture<CommandOutcome> ask(EntityCommand sent) {
+            return host.client()
+                    .ask(sent)
+                    .thenCompose(outcome -> !HandledMarks.isExpired(outcome)
+                            ? CompletableFuture.completedFuture(outcome)
+                            : HandledMarks.judge(host.store(), sent)
+                                    .thenCompose(verdict -> verdict.wasHandled()
+                                            ? CompletableFuture.completedFuture(outcome)
+                                            : ask(verdict.later())));
+        }
+
+        /** If another command has used the key, the timer has had its outcome before the event was delivered again. */
+        private boolean onAnswered(CompletableFuture<CommandOutcome> answer, Tick now) {
+            attempt = null;
+            var sent = Objects.requireNonNull(command);
+            var outcome = answer.exceptionally(failure -> new OutcomeUnknown(failure.toString()))
+                    .join();
+            var isUsed = outcome instanceof Rejection rejection && rejection.code() == Rejection.Code.KEY_REUSED;
+            var isFinal = isUsed || RetryPolicy.of(sent, outcome) == RetryPolicy.Verdict.FINAL;
+            activity.end(!isFinal && outcome instanceof Throwable failure ? failure : null);
+            if (!isFinal) return retry(outcome.toString(), now);
+            if (outcome instanceof Rejection rejection)
+                activity.run(() -> host.observer().onRejected(sent, rejection, false));
+            if (times == null || outcome instanceof Rejection gone && gone.code() == Rejection.Code.DELETED)
+                return done.add(timer);
+            return later.add(
+                    new Postponement(timer, times.after(sent.notBefore()).toEpochMilli()));
+        }
+
+        private boolean retry(String reason, Tick now) {
+            activity.run(() -> host.observer()
+                    .warn("sends the scheduled command \"" + timer.name() + "\" of " + timer.entity() + " again later: "
+                            + reason));
+            return postpone(RETRY_MIN, RETRY_MAX, now);
+        }
+
+        /** Doubles the time since the command could be sent with each attempt. */
+        private boolean postpone(Duration min, Duration max, Tick now) {
+            var since = now.millis() - Math.max(scheduledMillis(), startedMillis);
+            var until = now.millis() + Math.max(min.toMillis(), Math.min(since, max.toMillis()));
+            return later.add(new Postponement(timer, Math.max(until, timer.timeMillis() + 1)));
+        }
+
+        private long scheduledMillis() {
+            if (command != null) return command.notBefore().toEpochMilli();
+            try {
+                return CommandEnvelopes.in(timer).getNotBeforeMillis();
+            } catch (InvalidProtocolBufferException damaged) {
+                return 0;
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package dev.parvi.core.workers;
+
+import com.google.protobuf.CodedOutputStream;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.entity.util.Generations;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The events that a worker has taken early, until the feed contains them. They are part of the position, so that the next worker does not deliver
+ * them again. Losing an entry only repeats its events. Not thread-safe.
+ */
+final class EventsAhead {
+    private static final int BYTES_MAX = 128 << 10;
+    private static final int ENTRY_BYTES = 16;
+
+    /** Oldest first. */
+    private final Map<String, Taken> byEntity = new LinkedHashMap<>();
+
+    private int bytes;
+
+    /**
+     * Shown revisions, because a store that was restored from snapshots of different times may use a stored revision again.
+     *
+     * @param settled the last event that is handled or that the position lists as waiting, 0 if there is none
+     * @param takenAt an uptime at which the last event was stored already
+     */
+    private record Taken(long last, long settled, long takenAt) {}
+
+    EventsAhead(Map<String, Long> stored, Tick now) {
+        stored.forEach((entity, last) -> put(entity, new Taken(last, last, now.uptime())));
+    }
+
+    /** Adds the events of an entity up to this one. The position omits them until {@link #settle}. */
+    void add(Logs.Entry last, Tick now) {
+        var before = byEntity.get(last.log());
+        remove(last.log());
+        put(last.log(), new Taken(last.shownRevision(), before == null ? 0 : before.settled, now.uptime()));
+    }
+
+    void settle(String entity) {
+        byEntity.computeIfPresent(entity, (same, taken) -> new Taken(taken.last, taken.last, taken.takenAt));
+    }
+
+    boolean isSettled(String entity) {
+        var taken = byEntity.get(entity);
+        return taken == null || taken.settled == taken.last;
+    }
+
+    /** Returns the stored revision of the entity's last early event, or 0. */
+    long lastOf(String entity) {
+        var taken = byEntity.get(entity);
+        return taken == null ? 0 : Generations.stored(taken.last);
+    }
+
+    /** A damaged event has no generation. */
+    boolean contains(Logs.Entry event) {
+        var taken = byEntity.get(event.log());
+        return taken != null
+                && event.shownRevision() <= taken.last
+                && event.revision() <= Generations.stored(taken.last);
+    }
+
+    /** Takes an event that the cursor passes. */
+    void onFed(Logs.Entry event) {
+        if (event.revision() >= lastOf(event.log())) remove(event.log());
+        else settle(event.log());
+    }
+
+    /** Removes the entries that the feed has left, although it has contained all events that were stored before this uptime. */
+    void expire(long storedBefore) {
+        while (!byEntity.isEmpty()) {
+            var oldest = byEntity.entrySet().iterator().next();
+            if (oldest.getValue().takenAt >= storedBefore) return;
+            remove(oldest.getKey());
+        }
+    }
+
+    boolean isFull() {
+        return bytes >= BYTES_MAX;
+    }
+
+    /** Returns about the size in a position. */
+    int sizeBytes() {
+        return bytes;
+    }
+
+    Map<String, Long> toStored() {
+        var stored = new LinkedHashMap<String, Long>();
+        byEntity.forEach((entity, taken) -> {
+            if (taken.settled > 0) stored.put(entity, taken.settled);
+        });
+        return stored;
+    }
+
+    private void put(String entity, Taken taken) {
+        byEntity.put(entity, taken);
+        bytes += bytesOf(entity);
+    }
+
+    private void remove(String entity) {
+        if (byEntity.remove(entity) != null) bytes -= bytesOf(entity);
+    }
+
+    private static int bytesOf(String entity) {
+        return CodedOutputStream.computeStringSizeNoTag(entity) + ENTRY_BYTES;
+    }
+}

@@ -1,0 +1,198 @@
+package dev.parvi.core.workers;
+
+import dev.parvi.core.delivery.Delivery;
+import dev.parvi.core.delivery.NextAttempt;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.entity.Retry;
+import dev.parvi.protobuf.HeldEntity;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The undelivered events of one entity, and the one thing that happens with them. */
+final class Lane {
+    /** With the longest pause, these attempts take a day. */
+    private static final int ATTEMPTS_MAX = 300;
+
+    private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
+    private static final Duration PAUSE_MAX = Retry.PAUSE_MAX;
+    private static final Duration PURGE_PAUSE_MAX = Duration.ofSeconds(30);
+    private static final int FAILURE_LENGTH_MAX = 500;
+
+    private static final long UNKNOWN = Long.MAX_VALUE;
+
+    private final String entity;
+
+    /** The next events, as far as they are in memory. */
+    private final ArrayDeque<Logs.Entry> events = new ArrayDeque<>(1);
+
+    private State state = new Ready();
+    private long next;
+
+    /** The last revision that the feed has contained or a hint has named, or {@link #UNKNOWN}. Later ones are left to the feed, or a restart would repeat them. */
+    private long last;
+
+    private int attempts;
+    private String failure = "";
+    private boolean isForced;
+    private boolean asksAgain;
+    private long delayedUntil;
+
+    /** What a lane waits for. */
+    sealed interface State {}
+
+    /** For its turn. */
+    record Ready() implements State {}
+
+    /** For events from the history of the entity. */
+    record Reading(long to, CompletableFuture<List<Logs.Entry>> events) implements State {}
+
+    /** For the consumer. */
+    record Delivering(Delivery delivery) implements State {}
+
+    /** For the next attempt at this time, or for an operator if it is 0. */
+    record Failed(long retryMillis) implements State {}
+
+    Lane(String entity, long next) {
+        this.entity = entity;
+        this.next = next;
+        this.last = next;
+    }
+
+    Lane(HeldEntity stored) {
+        this(stored.getEntity(), stored.getRevision());
+        last = stored.getLastRevision() == 0 ? UNKNOWN : stored.getLastRevision();
+        attempts = stored.getAttempts();
+        failure = stored.getFailure();
+        isForced = stored.getForced();
+        asksAgain = stored.getAsksAgain();
+        if (stored.getRetryMillis() != Positions.AT_ONCE) state = new Failed(stored.getRetryMillis());
+    }
+
+    HeldEntity toStored() {
+        return HeldEntity.newBuilder()
+                .setEntity(entity)
+                .setRevision(next)
+                .setLastRevision(last == UNKNOWN ? 0 : last)
+                .setAttempts(attempts)
+                .setFailure(failure)
+                .setForced(isForced)
+                .setAsksAgain(asksAgain)
+                .setRetryMillis(state instanceof Failed failed ? failed.retryMillis : Positions.AT_ONCE)
+                .build();
+    }
+
+    String entity() {
+        return entity;
+    }
+
+    State state() {
+        return state;
+    }
+
+    void enter(State other) {
+        state = other;
+    }
+
+    /** Makes no attempt during this time, whatever the clock does. */
+    void delay(Duration pause, String reason, Tick now) {
+        delayedUntil = now.after(pause);
+        if (attempts == 0) failure = reason;
+        if (state instanceof Ready) state = new Failed(now.millis() + pause.toMillis());
+    }
+
+    /** Returns whether it is time for the next attempt. One that a wrong clock has planned is made now. */
+    boolean isDue(Tick now) {
+        if (!(state instanceof Failed failed) || failed.retryMillis == 0 || delayedUntil > now.uptime()) return false;
+        return failed.retryMillis <= now.millis() || failed.retryMillis > now.millis() + PAUSE_MAX.toMillis();
+    }
+
+    /** Returns the revision of the first undelivered event. */
+    long next() {
+        return next;
+    }
+
+    /** Returns the last revision to read from the history. */
+    long last() {
+        return last;
+    }
+
+    int attempts() {
+        return attempts;
+    }
+
+    boolean isForced() {
+        return isForced;
+    }
+
+    boolean asksAgain() {
+        return asksAgain;
+    }
+
+    boolean isEmpty() {
+        return next > last();
+    }
+
+    /** Returns the next event, or null if it must be read from the history. */
+    Logs.@Nullable Entry first() {
+        return events.peekFirst();
+    }
+
+    /** Records that the feed contains this revision. */
+    void extendTo(long revision) {
+        last = last == UNKNOWN ? revision : Math.max(last, revision);
+    }
+
+    /** Keeps an event of the feed in memory, if it follows those that are. */
+    void offer(Logs.Entry event) {
+        extendTo(event.revision());
+        if (attempts == 0 && !(state instanceof Reading) && event.revision() == next + events.size())
+            events.addLast(event);
+    }
+
+    /** Frees the memory of the events. The history has them. */
+    void forget() {
+        events.clear();
+    }
+
+    /** Takes the first events of the history up to a revision. Missing ones were purged by force. */
+    void onRead(long to, List<Logs.Entry> history) {
+        events.clear();
+        events.addAll(history);
+        if (!history.isEmpty() && history.get(0).revision() > next)
+            moveTo(history.get(0).revision());
+        else if (history.isEmpty() && to != UNKNOWN) moveTo(Math.max(next, to + 1));
+        else if (history.isEmpty() && last == UNKNOWN) last = next - 1;
+    }
+
+    void onHandled() {
+        events.pollFirst();
+        moveTo(next + 1);
+    }
+
+    private void moveTo(long revision) {
+        next = revision;
+        attempts = 0;
+        failure = "";
+        isForced = false;
+        asksAgain = false;
+    }
+
+    /** @param isPurge a purge waits for other consumers, so it is tried more often, and for longer than a day */
+    void onFailed(Throwable cause, boolean isPurge, Tick now) {
+        events.clear();
+        attempts++;
+        var text = cause.toString();
+        failure = text.substring(0, Math.min(text.length(), FAILURE_LENGTH_MAX));
+        var pause = cause instanceof NextAttempt step
+                ? step.pause()
+                : RetryPolicy.pause(attempts, PAUSE_MIN, isPurge ? PURGE_PAUSE_MAX : PAUSE_MAX);
+        var isRetried = attempts < ATTEMPTS_MAX || isPurge || cause instanceof NextAttempt;
+        state = new Failed(isRetried ? now.millis() + pause.toMillis() : 0);
+    }
+}

@@ -1,0 +1,331 @@
+package dev.parvi.core.workers;
+
+import dev.parvi.core.delivery.CommandSender;
+import dev.parvi.core.delivery.Delivery;
+import dev.parvi.core.delivery.PastStates;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.removal.Purger;
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.util.BoundedMaps;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.protobuf.RefusedCommand;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Delivers the events of different entities in parallel, and those of one entity in order. Not thread-safe. */
+final class Lanes {
+    private static final int HISTORY_PAGE = 100;
+    private static final int HANDLED_MAX = 10_000;
+    private static final Duration RETRIES_EVERY = Duration.ofMillis(250);
+
+    /** This many deliveries that wait for unavailable entities do not count against the limit of the host. */
+    private static final int STALLED_MAX = 2_000;
+
+    /** A purge usually waits for a few attempts. */
+    private static final int PURGE_ATTEMPTS_USUAL = 3;
+
+    private final WorkerHost host;
+    private final EventConsumer<?> consumer;
+    private final Consumer<List<Schedule.Change>> onTimers;
+    private final PastStates states;
+    private final Map<String, Lane> all = new LinkedHashMap<>();
+    private final Queue<Lane> ready = new ArrayDeque<>();
+    private final Queue<Lane> retried = new ArrayDeque<>();
+    private final List<Lane> active = new ArrayList<>();
+
+    /** The lanes that the last page has created, until they end or fail. */
+    private final Set<Lane> ofPage = new HashSet<>();
+
+    private final Map<String, RefusedCommand> earlierRejections = new HashMap<>();
+
+    /** The deliveries from before the position was read again. Their results no longer count, but later deliveries of their entities wait. */
+    private final Map<String, Delivery> outdated;
+
+    /** The last handled revision of recent entities, because the feed may contain an event again. */
+    private final Map<String, Long> handled = BoundedMaps.lastUsed(HANDLED_MAX);
+
+    private final EventsAhead ahead;
+    private long retriesAt;
+    private boolean hasChanged;
+
+    /** @param onTimers receives the changes of timers of each event that was handled */
+    Lanes(
+            WorkerHost host,
+            EventConsumer<?> consumer,
+            ConsumerPosition position,
+            Map<String, Delivery> outdated,
+            Consumer<List<Schedule.Change>> onTimers,
+            Tick now) {
+        this.host = host;
+        this.consumer = consumer;
+        this.outdated = outdated;
+        this.onTimers = onTimers;
+        this.states = new PastStates(host);
+        this.ahead = new EventsAhead(position.getAheadMap(), now);
+        for (var held : position.getHeldList()) add(new Lane(held), now);
+        for (var refused : position.getRefusedList()) earlierRejections.put(refused.getIdempotencyKey(), refused);
+    }
+
+    private Lane add(Lane lane, Tick now) {
+        all.put(lane.entity(), lane);
+        // The first pass over a store may find a tombstone before it is in the feed of the other consumers, where a
+        // purge looks for it.
+        if (consumer instanceof Purger && !lane.isForced()) {
+            lane.delay(
+                    DeliveryStore.FEED_DELAY_MAX,
+                    "the purge waits until all consumers can have received the deletion",
+                    now);
+            hasChanged = true;
+        }
+        if (lane.state() instanceof Lane.Ready) (lane.attempts() == 0 ? ready : retried).add(lane);
+        return lane;
+    }
+
+    /** Takes the events of a page. A damaged event is read from the history, so that it fails there after the events before it. */
+    void offer(DeliveryStore.Page page, Tick now) {
+        ofPage.clear();
+        if (page.events().isEmpty() && page.damaged().isEmpty()) return;
+        hasChanged |= !(consumer instanceof Purger);
+        ready.forEach(Lane::forget);
+        active.forEach(Lane::forget);
+        var firstDamaged = new HashMap<String, Long>();
+        for (var event : page.damaged()) if (isNew(event)) firstDamaged.merge(event.log(), event.revision(), Math::min);
+        for (var event : page.events())
+            if (isNew(event))
+                lane(
+                                event.log(),
+                                Math.min(event.revision(), firstDamaged.getOrDefault(event.log(), Long.MAX_VALUE)),
+                                now)
+                        .offer(event);
+        for (var event : page.damaged())
+            if (isNew(event)) lane(event.log(), event.revision(), now).extendTo(event.revision());
+        page.events().forEach(ahead::onFed);
+        page.damaged().forEach(ahead::onFed);
+    }
+
+    /** Takes events that the feed does not contain yet. They are the next ones of one entity, which has no lane. */
+    void offerEarly(List<Logs.Entry> events, Tick now) {
+        var unhandled = events.stream().filter(this::isNew).toList();
+        if (unhandled.isEmpty()) return;
+        var first = unhandled.get(0);
+        unhandled.forEach(add(new Lane(first.log(), first.revision()), now)::offer);
+        ahead.add(unhandled.get(unhandled.size() - 1), now);
+        host.wake();
+    }
+
+    /** An event that was taken early counts as handled from now on, unless its lane says otherwise. */
+    private boolean isNew(Logs.Entry event) {
+        if (ahead.contains(event)) handled.merge(event.log(), event.revision(), Math::max);
+        return event.revision() > handled.getOrDefault(event.log(), 0L) && Purger.concerns(consumer, event);
+    }
+
+    private Lane lane(String entity, long first, Tick now) {
+        var lane = all.get(entity);
+        if (lane == null) {
+            lane = add(new Lane(entity, first), now);
+            if (lane.state() instanceof Lane.Ready) ofPage.add(lane);
+        }
+        return lane;
+    }
+
+    /**
+     * Takes the results of reads and deliveries, and starts others. Returns the uptime of the next call that is needed.
+     *
+     * @param startsMore false to let only those end that are running
+     */
+    long advance(Tick now, boolean startsMore) {
+        if (retriesAt <= now.uptime() && !all.isEmpty()) queueRetries(now);
+        var next = Tick.NEVER;
+        for (var lane : List.copyOf(active)) next = Math.min(next, advance(lane, now));
+        if (startsMore) start(now);
+        return all.isEmpty() ? next : Math.min(next, retriesAt);
+    }
+
+    private void queueRetries(Tick now) {
+        retriesAt = now.after(RETRIES_EVERY);
+        for (var lane : all.values()) {
+            if (!lane.isDue(now)) continue;
+            lane.enter(new Lane.Ready());
+            retried.add(lane);
+        }
+    }
+
+    /** Events that have failed get at most half of the deliveries, so that any number of them leaves room for the others. */
+    private void start(Tick now) {
+        var free = host.deliveriesMax();
+        var freeForRetries = free / 2;
+        var stalled = 0;
+        for (var lane : active) {
+            if (lane.state() instanceof Lane.Delivering running
+                    && running.delivery().isStalled()
+                    && ++stalled <= STALLED_MAX) continue;
+            free--;
+            if (lane.attempts() > 0) freeForRetries--;
+        }
+        free -= start(retried, Math.min(free, freeForRetries), now);
+        start(ready, free, now);
+    }
+
+    /** Returns the number of lanes that were started. */
+    private int start(Queue<Lane> queue, int max, Tick now) {
+        var started = 0;
+        for (var left = queue.size(); left > 0 && started < max; left--) {
+            var lane = queue.remove();
+            if (outdated.containsKey(lane.entity())) {
+                queue.add(lane);
+                continue;
+            }
+            started++;
+            active.add(lane);
+            start(lane, now);
+        }
+        return started;
+    }
+
+    private void start(Lane lane, Tick now) {
+        var event = lane.first();
+        if (event == null) {
+            var history = host.store().read(lane.entity(), lane.next(), lane.last(), HISTORY_PAGE);
+            lane.enter(new Lane.Reading(lane.last(), host.watch(history)));
+        } else {
+            var sender = new CommandSender(host, consumer, event, states, earlierRejections);
+            if (lane.asksAgain()) sender.askAgain();
+            lane.enter(new Lane.Delivering(new Delivery(host, sender, lane.isForced(), now)));
+        }
+        // The time limit of the delivery is part of the result of the next call.
+        host.wake();
+    }
+
+    private long advance(Lane lane, Tick now) {
+        if (lane.state() instanceof Lane.Delivering running) {
+            var delivery = running.delivery();
+            var next = delivery.advance(now);
+            if (!delivery.isOver()) return next;
+            if (delivery.failure() == null) onHandled(lane, delivery);
+            delivery.activity().run(() -> end(lane, delivery.failure(), now));
+            delivery.activity().end(delivery.failure());
+        } else if (lane.state() instanceof Lane.Reading reading
+                && reading.events().isDone()) {
+            var failure = Failures.of(reading.events());
+            if (failure == null) lane.onRead(reading.to(), reading.events().join());
+            if (failure == null && lane.first() != null) start(lane, now);
+            else end(lane, failure, now);
+        }
+        return Tick.NEVER;
+    }
+
+    private void onHandled(Lane lane, Delivery delivery) {
+        host.observer().onHandled();
+        if (lane.next() <= ahead.lastOf(lane.entity())) host.observer().onHandledEarly();
+        onTimers.accept(delivery.timers());
+        lane.onHandled();
+    }
+
+    private void end(Lane lane, @Nullable Throwable failure, Tick now) {
+        active.remove(lane);
+        ahead.settle(lane.entity());
+        hasChanged = true;
+        if (failure != null || lane.isEmpty()) ofPage.remove(lane);
+        if (failure != null) {
+            var event = lane.first();
+            var shown = event == null ? lane.next() : event.shownRevision();
+            lane.onFailed(failure, consumer instanceof Purger, now);
+            if (isHeld(lane))
+                host.observer()
+                        .onFailed(lane.toStored().toBuilder().setRevision(shown).build(), failure);
+        } else if (lane.isEmpty()) {
+            all.remove(lane.entity());
+            handled.put(lane.entity(), lane.next() - 1);
+        } else {
+            lane.enter(new Lane.Ready());
+            ready.add(lane);
+        }
+    }
+
+    private boolean isHeld(Lane lane) {
+        return lane.attempts() > (consumer instanceof Purger ? PURGE_ATTEMPTS_USUAL : 0);
+    }
+
+    /** Returns the number of entities that wait because an event has failed. */
+    int heldCount() {
+        return (int) all.values().stream().filter(this::isHeld).count();
+    }
+
+    int size() {
+        return all.size();
+    }
+
+    /** Returns the number of entities that wait for their turn with an event that has not failed. */
+    int readyCount() {
+        return ready.size();
+    }
+
+    /** Returns whether the last page has events that are neither handled nor held. */
+    boolean isBusy() {
+        return !ofPage.isEmpty();
+    }
+
+    boolean isRunning() {
+        return !active.isEmpty();
+    }
+
+    /** Returns the lane of an entity, or null if it has no undelivered events. */
+    @Nullable
+    Lane of(String entity) {
+        return all.get(entity);
+    }
+
+    /** Returns the last revision of the entity that is known to be handled, 0 if none is. */
+    long handledRevision(String entity) {
+        var lane = all.get(entity);
+        return lane != null ? lane.next() - 1 : handled.getOrDefault(entity, 0L);
+    }
+
+    /** Returns whether the result of {@link #toStored} has changed since its last call. */
+    boolean hasChanged() {
+        return hasChanged;
+    }
+
+    /** An early event is left to the feed until its first attempt has ended, or operators would see it as held. */
+    List<HeldEntity> toStored() {
+        hasChanged = false;
+        return all.values().stream()
+                .filter(lane -> ahead.isSettled(lane.entity()))
+                .map(Lane::toStored)
+                .toList();
+    }
+
+    EventsAhead ahead() {
+        return ahead;
+    }
+
+    /** Returns the rejections of an earlier release whose events still wait. */
+    Collection<RefusedCommand> earlierRejections() {
+        return earlierRejections.values().stream()
+                .filter(refused -> all.containsKey(refused.getEntity()))
+                .toList();
+    }
+
+    /** Gives up all lanes. The deliveries that are running become outdated. */
+    void abandon() {
+        for (var lane : active)
+            if (lane.state() instanceof Lane.Delivering running) outdated.put(lane.entity(), running.delivery());
+    }
+}

@@ -1,0 +1,402 @@
+package dev.parvi.core.workers;
+
+import dev.parvi.core.delivery.Delivery;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.delivery.WorkerHost.Observer.Part;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.removal.Purger;
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.protobuf.TopicMark;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers its {@linkplain dev.parvi.core.positions.Workers share} of the events of one consumer, and sends the commands of their timers. Call {@link #advance} from one thread at a time: at the
+ * start, at the time that it returns, and whenever the host is woken.
+ *
+ * <p>The worker repeats one cycle: read a page, wait for its deliveries, store the changes of timers, store the position. At any time it waits for
+ * one step of this cycle. Deliveries and timers continue during all of them.
+ */
+public final class Worker {
+    /** The number of entities whose hints may wait. Further ones are left to the feed. */
+    public static final int HINTS_MAX = 1_000;
+
+    private static final int PAGE = 500;
+    private static final Duration FAILURE_PAUSE = Duration.ofSeconds(2);
+
+    /** A delivery that takes longer no longer delays the events of other entities. */
+    private static final Duration SLOW = Duration.ofSeconds(1);
+
+    /** An operator may have changed the position. This is more likely while something waits. */
+    private static final Duration CHECKED_EVERY = Duration.ofSeconds(5);
+
+    private static final Duration CHECKED_EVERY_IF_HELD = Duration.ofMillis(500);
+
+    /** A store may delete what is behind an old cursor, so the cursor is stored even if there are no events. */
+    private static final Duration STORED_EVERY = Duration.ofMinutes(1);
+
+    /** A position lists the held entities, and stores limit its size. The worker reads no more events beyond this one. */
+    private static final int POSITION_BYTES_MAX = 2 << 20;
+
+    /** A large position is stored less often, so that it does not take the place of other writes. */
+    private static final int POSITION_BYTES_PER_MILLI = 500;
+
+    /** Each position repeats the early events of several seconds, so these delay the next one more, by up to a second. */
+    private static final int AHEAD_BYTES_PER_MILLI = 128;
+
+    /** Further held entities are stored with the start of their failure only. */
+    private static final int FAILURES_MAX = 100;
+
+    private static final int SHORT_FAILURE_LENGTH = 40;
+
+    private final EventConsumer<?> consumer;
+    private final int number;
+    private final WorkerHost host;
+    private final Map<String, Delivery> outdated = new LinkedHashMap<>();
+    private Step step = new Pause(0, this::load);
+    private @Nullable Run run;
+    private boolean isStopping;
+    private boolean hasEnded;
+
+    /** @param number one of the {@link dev.parvi.core.positions.Workers} */
+    public Worker(EventConsumer<?> consumer, int number, WorkerHost host) {
+        this.consumer = consumer;
+        this.number = number;
+        this.host = host;
+    }
+
+    /** What the cycle waits for, and what it does next. */
+    private sealed interface Step {}
+
+    private record Pause(long until, Consumer<Tick> then) implements Step {}
+
+    /** At the end of the feed. */
+    private record Idle(long since, Run run) implements Step {}
+
+    private record Request<T>(CompletableFuture<T> result, BiConsumer<T, Tick> then) implements Step {
+        void finish(Tick now) {
+            then.accept(result.join(), now);
+        }
+    }
+
+    /** For the deliveries of a page, or for those that are running before the worker ends. */
+    private record Deliveries(long until, Consumer<Tick> then) implements Step {}
+
+    /** Does everything that is possible now. Returns the uptime of the next call that is needed. */
+    public long advance(Tick now) {
+        var next = Tick.NEVER;
+        try {
+            for (var delivery : outdated.values()) next = Math.min(next, delivery.advance(now));
+            outdated.values().removeIf(Delivery::isOver);
+            if (run != null) next = Math.min(next, run.lanes.advance(now, !isStopping));
+            if (run != null && !isStopping) run.readEarly(now);
+            if (!hasEnded) next = Math.min(next, advanceCycle(now));
+            if (run != null && !isStopping) next = Math.min(next, run.timers.advance(now));
+            return next;
+        } catch (RuntimeException failure) {
+            return restart(failure, now);
+        }
+    }
+
+    /** Continues from the stored position after a pause. Returns the uptime of the next call of {@link #advance}. */
+    public long restart(Throwable failure, Tick now) {
+        if (!isStopping)
+            host.observer()
+                    .onBlocked(
+                            Part.EVENTS, "failed, and continues from its stored position: " + Failures.cause(failure));
+        abandon();
+        step = new Pause(now.after(FAILURE_PAUSE), this::load);
+        return now.uptime();
+    }
+
+    private long advanceCycle(Tick now) {
+        if (step instanceof Request<?> request) {
+            if (!request.result.isDone()) return Tick.NEVER;
+            request.finish(now);
+        } else if (step instanceof Pause pause) {
+            if (pause.until > now.uptime() && !isStopping) return pause.until;
+            pause.then.accept(now);
+        } else if (step instanceof Idle idle) {
+            var until = idle.run.nextRead(idle.since);
+            if (until > now.uptime() && !isStopping) return until;
+            idle.run.check(now);
+        } else if (step instanceof Deliveries deliveries) {
+            var isWaiting = run != null && (isStopping ? run.lanes.isRunning() : run.lanes.isBusy());
+            if (deliveries.until > now.uptime() && isWaiting) return deliveries.until;
+            deliveries.then.accept(now);
+        }
+        return now.uptime();
+    }
+
+    /**
+     * Takes the news that events for this worker were stored. Call {@link #advance} afterwards.
+     *
+     * @param revisions by entity, the stored revision of an event whose append was acknowledged; any may be missing
+     */
+    public void hint(Map<String, Long> revisions, Tick now) {
+        if (run == null) return;
+        run.polling.onHint(now);
+        var early = run.early;
+        if (run.deliversEarly) revisions.forEach((entity, revision) -> early.onHint(entity, revision, now));
+    }
+
+    /** Ends the worker after the events that it is delivering. Call {@link #advance} until {@link #hasEnded}. */
+    public void stop() {
+        isStopping = true;
+    }
+
+    /** Returns whether the worker has stopped, and no delivery of it is running. */
+    public boolean hasEnded() {
+        return hasEnded && outdated.isEmpty();
+    }
+
+    private <T> void await(CompletableFuture<T> result, BiConsumer<T, Tick> then) {
+        step = new Request<>(host.watch(result), then);
+    }
+
+    private void abandon() {
+        if (run == null) return;
+        run.lanes.abandon();
+        host.run(run.session::close);
+        host.observer().onHeld(0);
+        run = null;
+    }
+
+    /** Continues from the stored position. */
+    private void load(Tick now) {
+        abandon();
+        hasEnded = isStopping;
+        if (hasEnded) host.observer().onStopped(false);
+        else await(WorkerStart.of(consumer, number, host), this::onLoaded);
+    }
+
+    private void onLoaded(WorkerStart start, Tick now) {
+        var stopped = start.position().getStopped();
+        host.observer().onStopped(!stopped.isEmpty());
+        if (start.isDivided()) {
+            host.run(start.session()::close);
+            stop();
+            load(now);
+        } else if (stopped.isEmpty()) {
+            run = new Run(start, now);
+            run.read(now);
+        } else {
+            host.run(start.session()::close);
+            host.observer()
+                    .warn("is stopped: " + stopped + ". Continue with: parvi consumers " + consumer.name()
+                            + " --reset first|end");
+            awaitReset(start.log(), now);
+        }
+    }
+
+    private void awaitReset(PositionLog log, Tick now) {
+        host.observer().onProgress(Part.EVENTS);
+        step = new Pause(
+                now.after(CHECKED_EVERY_IF_HELD),
+                due -> await(log.isOutdated(), (isOutdated, later) -> {
+                    if (isOutdated || isStopping) load(later);
+                    else awaitReset(log, later);
+                }));
+    }
+
+    /** The time from one read of the position to the next. */
+    private final class Run {
+        private final PositionLog log;
+        private final TransactionalConsumer.Session session;
+        private final Lanes lanes;
+        private final DueTimers timers;
+        private final Polling polling;
+        private final EarlyReads early;
+
+        /** A purge must wait for the feed, and the mark of a transactional consumer covers only the cursor and the held events. */
+        private final boolean deliversEarly = !host.store().isFeedPrompt()
+                && !(consumer instanceof Purger)
+                && !(consumer instanceof TransactionalConsumer);
+
+        private final Positions positions = new Positions(host.store());
+        private final String type = consumer.type().name();
+        private List<Schedule.Change> changes = new ArrayList<>();
+        private ConsumerPosition stored;
+        private String cursor;
+        private long storedAt;
+        private long checkedAt;
+        private boolean isFull;
+        private boolean isCursorValid;
+
+        Run(WorkerStart start, Tick now) {
+            log = start.log();
+            session = start.session();
+            stored = start.position();
+            cursor = stored.getCursor();
+            storedAt = now.uptime();
+            checkedAt = now.uptime();
+            lanes = new Lanes(host, session.consumer(), stored, outdated, this::onTimers, now);
+            polling = new Polling(host.store().isFeedPrompt() && !(consumer instanceof Purger), now);
+            early = new EarlyReads(host, type, lanes);
+            timers = new DueTimers(host, consumer.name(), log, lanes, now);
+            host.observer().onHeld(lanes.heldCount());
+        }
+
+        private void onTimers(List<Schedule.Change> added) {
+            changes.addAll(added);
+            timers.onChanging(added);
+        }
+
+        void readEarly(Tick now) {
+            if (isCursorValid && !isFull) early.advance(cursor, now);
+        }
+
+        void read(Tick now) {
+            if (isStopping) {
+                step = new Deliveries(now.after(SLOW), this::end);
+                return;
+            }
+            polling.onReading(now);
+            var wasFull = isFull;
+            isFull = stored.getSerializedSize() > POSITION_BYTES_MAX;
+            if (isFull && !wasFull)
+                host.observer()
+                        .warn("holds " + lanes.size()
+                                + " entities, and reads no more events until some of them succeed or are skipped");
+            if (isFull || lanes.readyCount() >= PAGE)
+                finishPage(later -> step = new Pause(later.uptime() + Polling.USUAL_MILLIS, this::check), 0, now);
+            else await(page(now), Consumer::accept);
+        }
+
+        private void end(Tick now) {
+            if (lanes.hasChanged()) store(now, Worker.this::load);
+            else load(now);
+        }
+
+        /** An import is marked before its first event is stored, so the mark is read after the page. */
+        private CompletableFuture<Consumer<Tick>> page(Tick begun) {
+            return host.store()
+                    .feed(number, type, cursor, PAGE)
+                    .thenCompose(page -> (page.events().isEmpty() || consumer instanceof Purger
+                                    ? CompletableFuture.completedFuture(false)
+                                    : positions.isImported(type))
+                            .<Consumer<Tick>>thenApply(
+                                    isImported -> isImported ? Worker.this::load : now -> onPage(page, begun, now)))
+                    .exceptionallyCompose(failure -> Failures.cause(failure) instanceof DeliveryStore.CursorLost lost
+                            ? CompletableFuture.completedFuture(now -> onLost(lost))
+                            : CompletableFuture.failedFuture(failure));
+        }
+
+        /** The stop is stored, because a cursor beyond the end of a restored store would become valid again as it grows. */
+        private void onLost(DeliveryStore.CursorLost lost) {
+            var position = consumer instanceof Purger
+                    ? stored.toBuilder().clearCursor()
+                    : stored.toBuilder().setStopped(Positions.lost(lost));
+            await(log.write(position.build()), (any, now) -> load(now));
+        }
+
+        private void onPage(DeliveryStore.Page page, Tick begun, Tick now) {
+            lanes.offer(page, now);
+            polling.onPage(page, now);
+            cursor = page.next();
+            isCursorValid = true;
+            if (page.isLast()) timers.onFeedEnd(begun, page.delayMillis());
+            if (page.isLast() && page.delayMillis() == 0)
+                lanes.ahead().expire(begun.uptime() - DeliveryStore.FEED_DELAY_MAX.toMillis());
+            if (page.isLast() && page.delayMillis() == 0) session.onFeedEnd();
+            Consumer<Tick> next =
+                    later -> step = page.isLast() ? new Idle(later.uptime(), this) : new Pause(0, this::check);
+            // Hints make pages small, and must not multiply the writes of the position.
+            var ageMin = page.isLast()
+                    ? Math.max(
+                            polling.hasHadHint() ? Polling.USUAL_MILLIS : 0,
+                            lanes.ahead().sizeBytes() / AHEAD_BYTES_PER_MILLI)
+                    : 0;
+            step = new Deliveries(now.after(SLOW), later -> finishPage(next, ageMin, later));
+        }
+
+        private long nextRead(long since) {
+            var hasWork = lanes.size() > 0 || lanes.hasChanged() || !changes.isEmpty() || timers.hasDue();
+            return polling.nextRead(since, host.getsAllHints() && !hasWork);
+        }
+
+        /** @param ageMinMillis a position that is younger is not replaced yet */
+        private void finishPage(Consumer<Tick> next, long ageMinMillis, Tick now) {
+            var age = now.uptime() - storedAt;
+            var isDue = lanes.hasChanged()
+                    ? age >= Math.max(ageMinMillis, stored.getSerializedSize() / POSITION_BYTES_PER_MILLI)
+                            || lanes.size() > stored.getHeldCount() + PAGE
+                    : age >= STORED_EVERY.toMillis() && !cursor.equals(stored.getCursor());
+            if (isDue || (!changes.isEmpty() && age >= ageMinMillis)) store(now, next);
+            else next.accept(now);
+        }
+
+        private void check(Tick now) {
+            host.observer().onProgress(Part.EVENTS);
+            var every = lanes.size() > 0 ? CHECKED_EVERY_IF_HELD : CHECKED_EVERY;
+            if (now.uptime() - checkedAt < every.toMillis()) read(now);
+            else awaitFence(log.isOutdated().thenApply(isOutdated -> !isOutdated), now, this::read);
+        }
+
+        /** The changes of timers are stored first, because their events count as handled in the position. */
+        private void store(Tick now, Consumer<Tick> then) {
+            var changed = changes;
+            changes = new ArrayList<>();
+            var held = lanes.toStored();
+            var position = position(held);
+            host.observer().onHeld(lanes.heldCount());
+            var written = log.change(changed)
+                    .thenCompose(isStored -> isStored
+                            ? mark(held)
+                                    .thenCompose(mark ->
+                                            log.write(position.setMark(mark).build()))
+                            : CompletableFuture.completedFuture(false));
+            awaitFence(written, now, later -> {
+                stored = position.build();
+                storedAt = later.uptime();
+                timers.onChanged(changed);
+                then.accept(later);
+            });
+        }
+
+        private ConsumerPosition.Builder position(List<HeldEntity> held) {
+            var position = ConsumerPosition.newBuilder()
+                    .setCursor(cursor)
+                    .addAllRefused(lanes.earlierRejections())
+                    .putAllAhead(lanes.ahead().toStored());
+            var failures = 0;
+            for (var each : held) {
+                var isCut = each.getFailure().length() > SHORT_FAILURE_LENGTH && ++failures > FAILURES_MAX;
+                position.addHeld(
+                        isCut
+                                ? each.toBuilder()
+                                        .setFailure(each.getFailure().substring(0, SHORT_FAILURE_LENGTH - 1) + "…")
+                                        .build()
+                                : each);
+            }
+            return position;
+        }
+
+        private CompletableFuture<TopicMark> mark(List<HeldEntity> held) {
+            return WorkerStart.call(consumer, host, () -> session.mark(held));
+        }
+
+        /** Continues if no other worker and no operator has changed the position. */
+        private void awaitFence(CompletableFuture<Boolean> isCurrent, Tick begun, Consumer<Tick> then) {
+            await(isCurrent, (result, now) -> {
+                checkedAt = begun.uptime();
+                if (result) then.accept(now);
+                else load(now);
+            });
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package dev.parvi.core.workers;
+
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Workers;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.ConsumerPosition.Stage;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The position from which a worker continues, with the session of its consumer. {@link TransactionalConsumer} explains the order of the steps. */
+record WorkerStart(PositionLog log, TransactionalConsumer.Session session, ConsumerPosition position) {
+    static CompletableFuture<WorkerStart> of(EventConsumer<?> consumer, int number, WorkerHost host) {
+        var log = new PositionLog(host.store(), consumer.name(), number);
+        return new Positions(host.store())
+                .stopAfterImport(consumer.type().name(), host.consumers())
+                .thenCompose(done ->
+                        call(consumer, host, () -> TransactionalConsumer.begin(consumer, PositionLog.slicesOf(number))))
+                .thenCompose(session -> log.recover()
+                        .thenCompose(stored -> {
+                            if (stored.isEmpty() && Workers.isPart(number))
+                                throw new IllegalStateException(
+                                        "the store has lost the division of the workers; restart all nodes");
+                            return resume(consumer, host, log, session, stored);
+                        })
+                        .thenCompose(position -> isToBeDivided(number, host, position)
+                                ? new Division(host, consumer, number, log).complete(position)
+                                : CompletableFuture.completedFuture(position))
+                        .thenApply(position -> new WorkerStart(log, session, position))
+                        .whenComplete((start, failure) -> {
+                            if (failure != null) host.run(session::close);
+                        }));
+    }
+
+    boolean isDivided() {
+        return position.getStage() == Stage.DIVIDED;
+    }
+
+    private static boolean isToBeDivided(int number, WorkerHost host, ConsumerPosition position) {
+        return position.getStage() != Stage.UNDIVIDED || host.divides() && !Workers.isPart(number);
+    }
+
+    private static CompletableFuture<ConsumerPosition> resume(
+            EventConsumer<?> consumer,
+            WorkerHost host,
+            PositionLog log,
+            TransactionalConsumer.Session session,
+            Optional<ConsumerPosition> stored) {
+        host.store().schedule().recover(log.name());
+        if (stored.isPresent()
+                && (!(consumer instanceof TransactionalConsumer)
+                        || stored.get().getStage() == Stage.DIVIDED
+                        || !stored.get().getStopped().isEmpty()))
+            return CompletableFuture.completedFuture(stored.get());
+        // A first position is stored at once, because later events belong to this consumer. A stored one is stored
+        // again,
+        // because the session may abort what an earlier one believes to be handled, which must then no longer store its
+        // own.
+        var begun = stored.isPresent() ? write(log, stored.get()) : first(consumer, host);
+        return begun.thenCompose(position -> call(consumer, host, () -> session.resume(position.getMark()))
+                .thenCompose(
+                        mark -> write(log, position.toBuilder().setMark(mark).build())));
+    }
+
+    private static CompletableFuture<ConsumerPosition> first(EventConsumer<?> consumer, WorkerHost host) {
+        var cursor = consumer.receivesOldEvents()
+                ? CompletableFuture.completedFuture("")
+                : host.store().feedEnd();
+        return cursor.thenApply(
+                first -> ConsumerPosition.newBuilder().setCursor(first).build());
+    }
+
+    private static CompletableFuture<ConsumerPosition> write(PositionLog log, ConsumerPosition position) {
+        return log.write(position).thenApply(isStored -> {
+            if (!isStored) throw new IllegalStateException("another worker has started");
+            return position;
+        });
+    }
+
+    /** Calls a method of a session. Only those of transactional consumers block. */
+    static <T> CompletableFuture<T> call(EventConsumer<?> consumer, WorkerHost host, Supplier<T> method) {
+        return consumer instanceof TransactionalConsumer
+                ? CompletableFuture.supplyAsync(method, host::run)
+                : CompletableFuture.completedFuture(method.get());
+    }
+}

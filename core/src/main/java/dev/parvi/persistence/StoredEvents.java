@@ -1,0 +1,81 @@
+package dev.parvi.persistence;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.MessageBytes;
+import dev.parvi.entity.OwnEvents;
+import dev.parvi.persistence.EventStore.Record;
+import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.JournalRecord;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes stored events. */
+public final class StoredEvents {
+    private StoredEvents() {}
+
+    /** Returns the record of an event that Parvi stores for itself. */
+    public static Record toRecord(Message payload, Instant time) {
+        var event = EventRecord.newBuilder()
+                .setType(payload.getDescriptorForType().getFullName())
+                .setPayload(payload.toByteString())
+                .setTimeMillis(time.toEpochMilli());
+        return toRecord(event.build());
+    }
+
+    /** Returns the record of an event, with the key of its outcome. */
+    public static Record toRecord(EventRecord event) {
+        return new Record(JournalRecord.newBuilder().setEvent(event).build().toByteString(), keyOf(event));
+    }
+
+    /** Returns the key by which the event is indexed. Generated keys are not: only their HTTP server retries, and it searches the latest events. */
+    static String keyOf(EventRecord event) {
+        var sent = event.getOutcome().getIdempotencyKey();
+        return sent.startsWith(EntityCommand.GENERATED_KEY_PREFIX) ? "" : sent;
+    }
+
+    /**
+     * Returns the event. It has no type if another program stored it. Throws {@link DamagedRecord} if it is unreadable, as the entity
+     * itself does.
+     */
+    public static EventRecord require(StoredEvent stored) {
+        return parse(stored).getEvent();
+    }
+
+    /** Returns the whole record. Throws {@link DamagedRecord} if it is unreadable. */
+    static JournalRecord parse(StoredEvent stored) {
+        try {
+            return JournalRecord.parseFrom(stored.record());
+        } catch (InvalidProtocolBufferException unreadable) {
+            throw new DamagedRecord("journal", stored.entity(), stored.revision(), "is not readable");
+        }
+    }
+
+    /** Returns the event, or one without a type if it is unreadable, for readers that still show the other events. */
+    public static EventRecord record(StoredEvent stored) {
+        try {
+            return require(stored);
+        } catch (DamagedRecord unreadable) {
+            return EventRecord.getDefaultInstance();
+        }
+    }
+
+    /** Returns the message of an event, or one of the {@link OwnEvents}. Returns null if this release cannot read it. */
+    public static @Nullable Message message(EntityType<?, ?> type, EventRecord record) {
+        var own = OwnEvents.kindOf(record);
+        if (own != null) return own;
+        return type.eventNames().contains(record.getType()) ? parsed(type.event(), record.getPayload()) : null;
+    }
+
+    public static @Nullable Message parsed(Message prototype, ByteString bytes) {
+        try {
+            return MessageBytes.parse(prototype, bytes);
+        } catch (InvalidProtocolBufferException newer) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The keys of webhooks. Not for applications. */
+@NullMarked
+package dev.parvi.entity.keys;
+
+import org.jspecify.annotations.NullMarked;

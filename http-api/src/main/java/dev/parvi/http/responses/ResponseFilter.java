@@ -1,0 +1,74 @@
+package dev.parvi.http.responses;
+
+import dev.parvi.http.exchange.Cors;
+import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.http.exchange.RequestHead;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.scaladsl.model.HttpEntity;
+import org.apache.pekko.http.scaladsl.model.HttpRequest;
+import org.apache.pekko.http.scaladsl.model.HttpResponse;
+
+/** Applies compression, CORS headers and connection handling to every response, just before it is sent. */
+public final class ResponseFilter {
+    /** Events, lists, live values and totals. */
+    private static final Pattern STREAM_PATH = Pattern.compile(".*/events|(/_totals)?/[^/]+");
+
+    /** The retry delay of streams on a leaving node. It is short, because other nodes already serve. */
+    private static final long RETRY_ELSEWHERE_MILLIS = 200;
+
+    /** An upper bound for the length of a response's headers. */
+    private static final int HEAD_BYTES = 4 << 10;
+
+    private final HttpSettings settings;
+    private final Cors cors;
+    private final Gzip gzip;
+    private volatile boolean closing;
+
+    public ResponseFilter(HttpSettings settings, Cors cors) {
+        this.settings = settings;
+        this.cors = cors;
+        this.gzip = new Gzip(settings.gzipBytesMin());
+    }
+
+    /** Closes each connection after its next response. */
+    public void closeConnections() {
+        closing = true;
+    }
+
+    HttpResponse apply(HttpRequest request, HttpResponse response) {
+        var given = response.status().isFailure() && isToBeStreamed(request, response)
+                ? Answers.streamLater(response, closing ? RETRY_ELSEWHERE_MILLIS : laterMillis())
+                : response;
+        var shown = cors.share(request, sendable(gzip.compress(request, given)));
+        return closing ? Answers.closing(shown) : shown;
+    }
+
+    /**
+     * Replaces a response that is too long with a problem. The listener would disconnect the client, because it limits the bytes that it
+     * buffers for each client.
+     */
+    private HttpResponse sendable(HttpResponse response) {
+        var max = settings.connections().answersBytesMax();
+        return response.entity() instanceof HttpEntity.Strict body
+                        && body.data().length() + HEAD_BYTES > max
+                ? Answers.tooLong(body.data().length(), max)
+                : response;
+    }
+
+    /**
+     * Returns whether the response must be sent as a stream. An {@code EventSource} accepts nothing else, and the response asks it to retry
+     * later.
+     */
+    private static boolean isToBeStreamed(HttpRequest request, HttpResponse response) {
+        return request.method().value().equals("GET")
+                && RequestHead.single(request, "accept").equalsIgnoreCase("text/event-stream")
+                && STREAM_PATH.matcher(request.uri().path().toString()).matches()
+                && response.getHeader("Retry-After").isPresent();
+    }
+
+    /** Returns a random delay, so that clients that were refused together do not retry together. */
+    private static long laterMillis() {
+        return ThreadLocalRandom.current().nextLong(2_000, 4_000);
+    }
+}

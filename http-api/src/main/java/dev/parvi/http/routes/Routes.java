@@ -1,0 +1,263 @@
+package dev.parvi.http.routes;
+
+import static dev.parvi.protobuf.ReservedPaths.COMMANDS;
+import static dev.parvi.protobuf.ReservedPaths.EVENTS;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import dev.parvi.entity.EntityType;
+import dev.parvi.http.exchange.Allow;
+import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.http.exchange.ProblemKind;
+import dev.parvi.http.exchange.Refusal;
+import dev.parvi.http.exchange.RequestPath;
+import dev.parvi.http.json.MessageShape;
+import dev.parvi.http.json.Text;
+import dev.parvi.http.validation.AccessRule;
+import dev.parvi.protobuf.ReservedPaths;
+import dev.parvi.transcoding.BadPath;
+import dev.parvi.transcoding.PathTemplate;
+import dev.parvi.transcoding.PathTree;
+import java.util.Collection;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.pekko.http.scaladsl.model.HttpRequest;
+import org.apache.pekko.http.scaladsl.model.Uri;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes requests. One tree contains the standard paths of all entity types, the documentation pages, and the custom paths of entity
+ * authors. The most specific path wins.
+ *
+ * <p>The tree also contains the standard paths under {@code OPTIONS}. These entries explain the problem if the HTTP method of a request is
+ * not allowed.
+ */
+public final class Routes {
+    public static final String LIVE_PATH = "/_live";
+
+    /** Each value has its own rule. */
+    public static final OtherRequest LIVE = new OtherRequest("watch live values", AccessRule.OPEN);
+
+    private static final String ANY_METHOD = "OPTIONS";
+
+    private final PathTree<Route> tree = new PathTree<>();
+    private final Map<String, TypeRoutes> types = new LinkedHashMap<>();
+    private final HttpSettings.Limits limits;
+    private final boolean hasChosen;
+
+    /**
+     * Builds the tree. Throws an exception if two types have the same name, two methods have the same path, or one of them uses a reserved
+     * word or path.
+     */
+    public Routes(List<EntityType<?, ?>> entityTypes, HttpSettings.Limits limits) {
+        this.limits = limits;
+        var shapes = new IdentityHashMap<Descriptor, MessageShape>();
+        for (var type : entityTypes) {
+            if (ReservedPaths.TYPES.contains(type.name()))
+                throw new IllegalArgumentException("entity type " + type + " uses a reserved path; rename it");
+            if (types.put(type.name(), TypeRoutes.of(type, shapes, limits.ruleElementsMax())) != null)
+                throw new IllegalArgumentException("two entity types are named " + type);
+        }
+        hasChosen = types.values().stream().anyMatch(type -> !type.chosen().isEmpty());
+        for (var page : List.of("/docs/**", "/openapi.json")) addStandard(Allow.READ, page, (request, found) -> null);
+        addStandard(Allow.QUERY, LIVE_PATH, (request, found) -> LIVE);
+        addStandard(Allow.NOTHING, "/_totals/*", (request, found) -> {
+            throw unknownType(request.uri().path().tail().tail());
+        });
+        types.values().forEach(this::addPathsOf);
+        types.values().forEach(type -> type.chosen().forEach(this::addChosen));
+    }
+
+    private void addPathsOf(TypeRoutes type) {
+        var path = "/" + type.type().name();
+        addStandard(Allow.READ, path, (request, found) -> new LookupRequest(LookupKind.ENTITIES, type, "", ""));
+        addStandard(
+                Allow.READ, "/_totals" + path, (request, found) -> new LookupRequest(LookupKind.TOTALS, type, "", ""));
+        // Also accepts the methods of /{type}/{id}, so that a DELETE of this path does not delete an entity named
+        // "events".
+        addStandard(
+                Allow.READ.or(type.allow()),
+                path + "/" + EVENTS,
+                (request, found) -> new LookupRequest(LookupKind.EVENTS, type, "", ""));
+        addStandard(
+                Allow.READ,
+                path + "/*/" + EVENTS,
+                (request, found) -> new LookupRequest(LookupKind.EVENTS, type, id(request), ""));
+        addStandard(
+                Allow.READ,
+                path + "/*/" + COMMANDS + "/*",
+                (request, found) -> new LookupRequest(LookupKind.OUTCOME, type, id(request), key(request)));
+        addStandard(type.allow(), path + "/*", (request, found) -> whole(type, id(request), request));
+        type.methods()
+                .forEach((name, route) -> addStandard(
+                        route.allow(), path + "/*/" + name, (request, found) -> Target.of(id(request), route)));
+        addStandard(Allow.NOTHING, path + "/*/*", (request, found) -> {
+            id(request);
+            throw type.unknownMethod(segment(2, request));
+        });
+        addStandard(Allow.NOTHING, path + "/**", (request, found) -> {
+            throw RequestPath.tooDeep();
+        });
+    }
+
+    private static Target whole(TypeRoutes type, String id, HttpRequest request) {
+        var deletion = Allow.isDelete(request) || Allow.isAsked(request) ? type.deletion() : null;
+        return Target.ofWhole(id, deletion == null ? type.read() : deletion, type.allow());
+    }
+
+    private String id(HttpRequest request) {
+        return RequestPath.requireId(segment(1, request), limits);
+    }
+
+    private String key(HttpRequest request) {
+        return RequestPath.requireKey(segment(3, request), limits);
+    }
+
+    private static String segment(int index, HttpRequest request) {
+        return RequestPath.segments(request).get(index);
+    }
+
+    private void addStandard(Allow allow, String path, Resolver resolver) {
+        var description =
+                path.endsWith("**") ? path : path.replaceFirst("\\*", "{id}").replace("*", "{key}");
+        var template = PathTemplate.of(path);
+        for (var method : allow.routed())
+            tree.add(method, template, new Route(method + " " + description, false, resolver));
+    }
+
+    private void addChosen(ChosenPath chosen) {
+        var binding = chosen.binding();
+        var description = chosen.route().type() + "." + chosen.route().method().name() + ": " + binding;
+        var conflicting = tree.conflicting(binding.method(), binding.template());
+        if (conflicting != null && conflicting.isChosen())
+            throw new IllegalArgumentException("a request may match two paths: " + description + ", and "
+                    + conflicting.description() + "; give one of them a segment that the other does not have");
+        var shadowed = tree.shadowed(binding.method(), binding.template());
+        Stream.concat(Stream.ofNullable(conflicting), shadowed.stream())
+                .filter(route -> !route.isChosen())
+                .findFirst()
+                .ifPresent(route -> {
+                    throw new IllegalArgumentException(
+                            description + " takes " + route.description() + ", which is in use; choose another path");
+                });
+        tree.add(
+                binding.method(),
+                binding.template(),
+                new Route(description, true, (request, found) -> target(chosen, found)));
+    }
+
+    private Target target(ChosenPath chosen, PathTree.Found<Route> found) {
+        try {
+            var values = found.values();
+            var id = Objects.requireNonNull(values.get(chosen.binding().idVariable()));
+            // In a path with a verb, such as /..:close, these are not dot segments, but the id would be the same.
+            if (id.equals(".") || id.equals(".."))
+                throw RequestPath.badId("is a dot segment, which proxies may resolve");
+            RequestPath.requireId(id, limits);
+            return new Target(id, chosen.route(), false, chosen.route().allow(), chosen, values);
+        } catch (BadPath bad) {
+            throw Refusal.ofField(ProblemKind.INVALID_PATH, bad.variable(), bad.message());
+        }
+    }
+
+    /**
+     * Returns the destination of a request, or null if the path is that of a page or unknown. Throws a {@link Refusal} that lists similar
+     * paths or names the fault of the path.
+     */
+    @Nullable
+    public Destination find(HttpRequest request) {
+        var path = RequestPath.raw(request);
+        var method = request.method().value();
+        var found = tree.find(method.equals("HEAD") ? "GET" : method, path);
+        if (found == null && !Allow.isAsked(request)) {
+            if (hasChosen && (path.contains("//") || path.endsWith("/")))
+                throw Refusal.of(ProblemKind.INVALID_PATH, "the path has an empty segment");
+            var allow = allowOfChosen(path);
+            if (allow != null) throw allow.refusal(request, "this path", "");
+            found = tree.find(ANY_METHOD, path);
+        }
+        var destination = found == null ? null : found.target().resolver().resolve(request, found);
+        if (destination == null) RequestPath.segments(request);
+        return destination;
+    }
+
+    /** Returns the allowed methods for the path of a request, or null if the path is that of a page or unknown. */
+    public @Nullable Allow allow(HttpRequest request) {
+        var chosen = allowOfChosen(RequestPath.raw(request));
+        if (chosen != null) return chosen;
+        var destination = find(request);
+        return destination == null ? null : destination.allow();
+    }
+
+    private @Nullable Allow allowOfChosen(String path) {
+        var routes = tree.targets(path);
+        return routes.values().stream().anyMatch(Route::isChosen) ? Allow.of(routes.keySet()) : null;
+    }
+
+    public Collection<TypeRoutes> types() {
+        return types.values();
+    }
+
+    /** Returns the methods that at least one path allows. */
+    public Allow anything() {
+        return Allow.ANYTHING.or(Allow.of(tree.methods()));
+    }
+
+    public Refusal unknownType(Uri.Path path) {
+        return Refusal.of(
+                ProblemKind.UNKNOWN_TYPE,
+                "there is no type " + Text.shortened(RequestPath.firstSegment(path)) + "; there is "
+                        + TypeRoutes.list(types.keySet()));
+    }
+
+    /** The destination of a request. */
+    public sealed interface Destination permits Target, LookupRequest, OtherRequest {
+        /** Returns the allowed methods of the path. */
+        Allow allow();
+
+        /** Returns whether the request may change an entity. */
+        boolean isChange();
+
+        /** Returns what the request does, for the audit log. */
+        String action();
+
+        /** Returns type and id of the entity, or the type if the request is about all its entities. */
+        String entity();
+
+        /** Returns the rule that decides who may send the request. */
+        AccessRule access();
+    }
+
+    /** A request that is about no single type. */
+    public record OtherRequest(String action, AccessRule access) implements Destination {
+        @Override
+        public Allow allow() {
+            return Allow.QUERY;
+        }
+
+        @Override
+        public boolean isChange() {
+            return false;
+        }
+
+        @Override
+        public String entity() {
+            return "";
+        }
+    }
+
+    private interface Resolver {
+        @Nullable
+        Destination resolve(HttpRequest request, PathTree.Found<Route> found);
+    }
+
+    /**
+     * An entry of the tree.
+     *
+     * @param description the description for error messages
+     */
+    private record Route(String description, boolean isChosen, Resolver resolver) {}
+}

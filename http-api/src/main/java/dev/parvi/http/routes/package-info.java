@@ -1,0 +1,5 @@
+/** Finds the target of a path. Start with {@code Routes}. */
+@NullMarked
+package dev.parvi.http.routes;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The store {@code memory:}, which keeps nothing after the end of its process. */
-@NullMarked
-package dev.parvi.persistence.memory;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,164 @@
+package dev.parvi.runtime.command.copy;
+
+import com.google.protobuf.Message;
+import dev.parvi.core.backup.LaterDeletions;
+import dev.parvi.core.backup.LaterDeletions.Deletion;
+import dev.parvi.core.positions.ConsumerProgress;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.EntitySnapshots;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.runtime.config.StartFailure;
+import dev.parvi.runtime.history.StateReplayer;
+import dev.parvi.runtime.management.StateView;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which deletions and erasures can be repeated after a restore, and sends them.
+ *
+ * <p>The states are read before the positions of the consumers, and each command expects the revision of its state. So an entity that changes
+ * meanwhile rejects its command.
+ */
+final class RepeatedDeletions {
+    private static final long ALL_EVENTS = Long.MAX_VALUE - 1;
+
+    private final Map<String, Entity<?, ?>> types = new HashMap<>();
+    private final DeliveryStore store;
+    private final StateReplayer replayer;
+    private final List<String> forced;
+
+    /** @param forced the entities and types whose states are not compared */
+    RepeatedDeletions(EventStore store, List<Entity<?, ?>> known, List<String> forced) {
+        known.forEach(entity -> types.put(entity.type().name(), entity));
+        this.store = new StoreAdapter(store);
+        this.replayer = new StateReplayer(store, new EntitySnapshots(store, known));
+        this.forced = forced;
+        for (var name : forced)
+            if (!types.containsKey(name.split("/", 2)[0]))
+                throw StartFailure.usage(
+                        "--force must name an entity or a type, such as account/alice, but is \"" + name + "\".");
+    }
+
+    /** @param status {@code deleted}, {@code erased} or {@code left} */
+    record Result(String entity, String status, String reason) {
+        static Result left(String entity, String reason) {
+            return new Result(entity, "left", reason);
+        }
+
+        boolean isLeft() {
+            return !reason.isEmpty();
+        }
+    }
+
+    /** @param isLast whether the entity has no later deletion or erasure */
+    private record Planned(EntityCommand command, Deletion deletion, boolean isLast) {}
+
+    /**
+     * @param lateConsumer returns a consumer that is behind, if there is one
+     * @param send returns why the command has not completed, or an empty string
+     */
+    List<Result> run(
+            LaterDeletions later, Supplier<Optional<String>> lateConsumer, Function<EntityCommand, String> send) {
+        var all = later.withStates(types::get);
+        var late = all.isEmpty() ? Optional.<String>empty() : lateConsumer.get();
+        var results = new ArrayList<Result>();
+        var plans = new ArrayList<Planned>();
+        all.forEach((entity, deletions) -> {
+            try {
+                plans.add(plan(entity, deletions));
+            } catch (Withheld withheld) {
+                results.add(Result.left(entity, String.valueOf(withheld.getMessage())));
+            }
+        });
+        var progress = new ConsumerProgress(store, "it", store::awaitFeed);
+        for (var plan : plans) {
+            var entity = plan.command.entity();
+            try {
+                if (late.isPresent())
+                    throw new Withheld("it waits for the consumer " + late.get() + ", which is behind");
+                requireEnded(progress, plan.deletion);
+                var failure = send.apply(plan.command);
+                if (!failure.isEmpty()) throw new Withheld(plan.command.method().name() + " has failed: " + failure);
+                if (!plan.isLast) throw new Withheld("it is erased now, but was erased or deleted once more");
+                results.add(new Result(entity, plan.deletion.event().isTombstone() ? "deleted" : "erased", ""));
+            } catch (Withheld withheld) {
+                results.add(Result.left(entity, String.valueOf(withheld.getMessage())));
+            }
+        }
+        return results;
+    }
+
+    /** Chooses the last deletion that was decided on the entity's state. Throws {@link Withheld} if there is none. */
+    private Planned plan(String entity, List<Deletion> deletions) {
+        var name = EntityName.parse(entity);
+        var code = types.get(name.type());
+        if (code == null) throw new Withheld("its class is not known: specify the folder of its jar with --entities");
+        var now = replayer.at(code, name.id(), StateReplayer.NOW);
+        var last = deletions.get(deletions.size() - 1);
+        var isEmpty =
+                last.event().isTombstone() && now.state().equals(code.type().initialState());
+        var chosen = isEmpty || forced.contains(entity) || forced.contains(name.type())
+                ? last
+                : deletions.stream()
+                        .filter(each -> now.state().equals(each.before()))
+                        .reduce((earlier, later) -> later)
+                        .orElseThrow(() -> new Withheld(difference(now.state(), deletions.get(0))));
+        var event = chosen.event().event();
+        var method = code.type().method(event.getMethod());
+        if (method == null) throw new Withheld("its type no longer has " + event.getMethod());
+        var request = RequestSearch.find(code.type(), entity, List.of(event))
+                .orElseThrow(() -> new Withheld("the request of " + method.name() + " is not in its event"));
+        var command = new EntityCommand(
+                code.type(),
+                name.id(),
+                method,
+                request,
+                event.getOutcome().getIdempotencyKey(),
+                false,
+                now.revision(),
+                Instant.MAX,
+                event.getPrincipal(),
+                "");
+        return new Planned(command, chosen, chosen.equals(last));
+    }
+
+    private static String difference(Message state, Deletion deletion) {
+        var was = deletion.event().isTombstone() ? "deleted" : "erased";
+        var before = deletion.before();
+        if (before == null) return "the backup lacks events that led to the state that was " + was;
+        var fields = StateView.changes(before, state).stream()
+                .map(change -> change.path().split("[.\\[]", 2)[0])
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return "its state differs from the one that was " + was + (fields.isEmpty() ? "" : ", in " + fields);
+    }
+
+    /** A command that was scheduled for a time before the deletion was sent before it. The deletion did not wait for later ones. */
+    private static void requireEnded(ConsumerProgress progress, Deletion deletion) {
+        var involved = new HashSet<>(deletion.senders());
+        involved.add(deletion.event().log());
+        for (var entity : involved) {
+            var consumers =
+                    Failures.await(progress.consumersOf(EntityName.parse(entity).type()));
+            Failures.await(progress.requireHandled(consumers, entity, ALL_EVENTS));
+            for (var consumer : consumers)
+                for (var timer : Failures.await(progress.timersOf(consumer, entity)))
+                    if (timer.timeMillis() <= deletion.event().event().getTimeMillis())
+                        throw new Withheld("it waits for a command that " + entity + " has scheduled");
+        }
+    }
+}

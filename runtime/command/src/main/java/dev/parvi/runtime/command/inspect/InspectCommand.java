@@ -1,0 +1,95 @@
+package dev.parvi.runtime.command.inspect;
+
+import dev.parvi.core.copy.Totals;
+import dev.parvi.persistence.pekkojournal.JournalReport;
+import dev.parvi.persistence.pekkojournal.JournalReport.Progress;
+import dev.parvi.persistence.pekkojournal.PekkoJournal;
+import dev.parvi.runtime.command.options.LogSetup;
+import dev.parvi.runtime.command.options.ProgressLine;
+import dev.parvi.runtime.command.options.SettingsOptions;
+import dev.parvi.runtime.command.options.StoreOptions;
+import dev.parvi.runtime.config.StartFailure;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code parvi inspect} command: reports conflicts between writers in a Pekko journal. */
+@Command(
+        name = "inspect",
+        description = "Reports lost events in a journal of pekko-persistence-cassandra. Never writes.",
+        sortOptions = false,
+        mixinStandardHelpOptions = true,
+        parameterListHeading = "%n",
+        optionListHeading = "%nOptions:%n",
+        footer = {
+            "",
+            "Lists sequence numbers of several writers, the events that a replay discards, and missing numbers.",
+            "Also works for Akka's Cassandra plugin, which has the same tables.",
+            "",
+            "Exit code 0: no findings, 6: findings. Set user, password and TLS in",
+            "parvi.persistence.cassandra, and the application's replay filter in parvi.pekko-journal.",
+            "",
+            "Examples:",
+            "  parvi inspect cassandra://10.0.0.1:9042/pekko",
+            "  parvi inspect cassandra://10.0.0.1/akka --set parvi.persistence.cassandra.user=reader",
+            "  parvi inspect cassandra://10.0.0.1/pekko --json > findings.jsonl"
+        })
+public final class InspectCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "URL", description = "cassandra://<host>:<port>/<keyspace of the journal>")
+    private String url = "";
+
+    @Option(names = "--json", description = "Print one JSON object per line: each finding, then the report.")
+    private boolean json;
+
+    @Option(
+            names = "--max",
+            paramLabel = "N",
+            defaultValue = "20",
+            description = "Maximum findings shown for each persistence id; all are counted. Default: 20")
+    private int max;
+
+    @Mixin
+    private SettingsOptions options = new SettingsOptions();
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
+
+    @Override
+    public Integer call() {
+        if (max < 1) throw StartFailure.usage("--max must be at least 1, but is " + max + ".");
+        LogSetup.installForAnswers();
+        var config = options.layers(Map.of()).effective();
+        var report = StoreOptions.orSentence(() -> {
+            try (var journal = PekkoJournal.open(url, config)) {
+                return inspect(journal);
+            }
+        });
+        return (report.isClean() ? StartFailure.Exit.OK : StartFailure.Exit.DAMAGE).code();
+    }
+
+    private JournalReport inspect(PekkoJournal journal) {
+        var out = spec.commandLine().getOut();
+        var progress = new ProgressLine(spec.commandLine().getErr(), "inspecting", LogSetup.isTerminal());
+        JournalReport report;
+        if (json) {
+            report = journal.inspect(finding -> out.println(FindingJson.of(finding)), so -> progress.on(read(so), -1));
+            progress.end();
+            out.println(FindingJson.of(report));
+        } else {
+            var text = new FindingText(out, max);
+            report = journal.inspect(text::print, so -> progress.on(read(so), -1));
+            progress.end();
+            text.print(report);
+        }
+        out.flush();
+        return report;
+    }
+
+    private static Totals read(Progress soFar) {
+        return new Totals(soFar.persistenceIds(), soFar.events(), 0);
+    }
+}

@@ -1,0 +1,89 @@
+package dev.parvi.runtime.command.options;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Marker;
+import org.slf4j.helpers.MessageFormatter;
+
+/**
+ * Logs the first warning or error of each kind at once, and then one line per minute with the number of suppressed ones. Lines are of the
+ * same kind if they have the same logger, and their messages and causes are equal except for numbers. A warning may name an entity or repeat
+ * the input of a client, so one format has only a few kinds a minute, and its further warnings are counted together.
+ */
+final class RepeatedLines extends TurboFilter {
+    private static final String SUMMARY = "{} similar messages were suppressed: {}";
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
+    private static final int KINDS_MAX = 1_000;
+    private static final int KINDS_OF_FORMAT_MAX = 10;
+
+    private final Map<Kind, AtomicLong> suppressed = new ConcurrentHashMap<>();
+    private final Map<Kind, AtomicLong> kindsOfFormat = new ConcurrentHashMap<>();
+
+    @Override
+    public void start() {
+        var context = getContext();
+        context.addScheduledFuture(
+                context.getScheduledExecutorService().scheduleWithFixedDelay(this::summarize, 1, 1, TimeUnit.MINUTES));
+        super.start();
+    }
+
+    @Override
+    public FilterReply decide(
+            @Nullable Marker marker,
+            Logger logger,
+            Level level,
+            @Nullable String format,
+            Object @Nullable [] parameters,
+            @Nullable Throwable failure) {
+        // A call without a text only asks whether the level is enabled.
+        if (format == null
+                || format.equals(SUMMARY)
+                || !level.isGreaterOrEqual(Level.WARN)
+                || !level.isGreaterOrEqual(logger.getEffectiveLevel())) return FilterReply.NEUTRAL;
+        var message = MessageFormatter.arrayFormat(format, parameters);
+        var cause = failure == null ? message.getThrowable() : failure;
+        var kind = Kind.of(logger, level, message.getMessage() + (cause == null ? "" : ": " + cause));
+        if (!suppressed.containsKey(kind)) {
+            var formatKind = Kind.of(logger, level, format);
+            if (level == Level.WARN && !hasRoom(formatKind)) kind = formatKind;
+            else if (suppressed.size() >= KINDS_MAX || suppressed.putIfAbsent(kind, new AtomicLong()) == null)
+                return FilterReply.NEUTRAL;
+        }
+        suppressed.computeIfAbsent(kind, first -> new AtomicLong()).incrementAndGet();
+        return FilterReply.DENY;
+    }
+
+    /** Counts another kind of warning with this format. */
+    private boolean hasRoom(Kind format) {
+        if (kindsOfFormat.size() >= KINDS_MAX && !kindsOfFormat.containsKey(format)) return true;
+        return kindsOfFormat.computeIfAbsent(format, first -> new AtomicLong()).incrementAndGet()
+                <= KINDS_OF_FORMAT_MAX;
+    }
+
+    /** Starts the next minute: the next line of each kind is logged again. */
+    void summarize() {
+        kindsOfFormat.clear();
+        for (var kind : suppressed.keySet()) {
+            var count = suppressed.remove(kind).get();
+            if (count > 0) kind.logger().atLevel(kind.slf4jLevel()).log(SUMMARY, count, kind.text());
+        }
+    }
+
+    private record Kind(Logger logger, Level level, String text) {
+        static Kind of(Logger logger, Level level, String text) {
+            return new Kind(logger, level, NUMBER.matcher(text).replaceAll("#"));
+        }
+
+        org.slf4j.event.Level slf4jLevel() {
+            return level == Level.WARN ? org.slf4j.event.Level.WARN : org.slf4j.event.Level.ERROR;
+        }
+    }
+}
