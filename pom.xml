@@ -435,6 +435,7 @@
               <include>src/*/java/**/*.java</include>
               <include>.mvn/*.java</include>
             </includes>
+            <toggleOffOn/>
             <palantirJavaFormat>
               <version>${palantir.version}</version>
             </palantirJavaFormat>

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.parvi.core.backup.Backup;
 import dev.parvi.core.backup.BackupPlace;
 import dev.parvi.core.backup.Restore;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Progress;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
@@ -17,7 +18,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -122,8 +122,8 @@ final class BackupBench implements Callable<Integer> {
         try (var source = open(folder.resolve("source.db"))) {
             fill(source, events);
             var begun = System.nanoTime();
-            try (var copy = new Backup(
-                    source, placeOf(backup), Duration.ofDays(30), Progress.silent(), InstantSource.system())) {
+            try (var copy =
+                    new Backup(source, placeOf(backup), Duration.ofDays(30), Progress.silent(), CopyHost.SYSTEM)) {
                 while (copy.advance().isEmpty()) System.out.print(".");
             }
             System.out.println();
@@ -171,7 +171,7 @@ final class BackupBench implements Callable<Integer> {
         };
         try (var target = open(file)) {
             var begun = System.nanoTime();
-            var result = new Restore(target, placeOf(backup), sampling, InstantSource.system()).run(null);
+            var result = new Restore(target, placeOf(backup), sampling, CopyHost.SYSTEM).run(null);
             return Measurement.of(name)
                     .with("events", result.totals().events())
                     .with("s", (System.nanoTime() - begun) / 1e9)

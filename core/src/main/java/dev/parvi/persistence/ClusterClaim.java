@@ -1,6 +1,7 @@
 package dev.parvi.persistence;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.protobuf.ClusterRecord;
@@ -22,7 +23,7 @@ import java.util.function.UnaryOperator;
  */
 public record ClusterClaim(String cluster, String host, Instant since, String storeName) {
     /** The entity whose events are the claims. It cannot clash with others, because every entity type has a name. */
-    public static final String ENTITY = ".cluster";
+    public static final String ENTITY = DataKind.CLUSTER.prefix();
 
     private static ClusterClaim of(EventStore.StoredEvent stored) {
         try {

@@ -2,6 +2,7 @@ package dev.parvi.persistence;
 
 import com.google.protobuf.ByteString;
 import dev.parvi.core.lists.ListEntry;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
@@ -49,6 +50,11 @@ public interface EventLog {
      * with other keys: compare the keys.
      */
     CompletableFuture<List<StoredEvent>> find(String entity, String key);
+
+    /** Implements {@link DeliveryStore#prefetch}. It pays off for a store in which each request takes a round trip. */
+    default CompletableFuture<List<List<StoredEvent>>> prefetch(List<DeliveryStore.Range> ranges) {
+        return CompletableFuture.completedFuture(Collections.nCopies(ranges.size(), List.of()));
+    }
 
     /** Removes the events up to and including this revision. The head and the fence remain. */
     CompletableFuture<Void> deleteTo(String entity, long revision);

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.ownership.Ownership;
-import dev.parvi.core.positions.PositionLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,20 +20,6 @@ import org.jspecify.annotations.Nullable;
  * All methods return at once. Futures complete on the store's own threads, so run slow work on another executor.
  */
 public interface EventStore extends EventLog, SnapshotLog, EntityListing, ChangeFeed, StoreHealth, AutoCloseable {
-    /** The start of the ids under which consumers keep their positions. Entity types cannot have such a name. */
-    String CONSUMERS = PositionLog.PREFIX;
-
-    /** The id under which the {@linkplain dev.parvi.core.schema.SchemaCheck schemas} of all stored events are kept. */
-    String SCHEMAS = ".schema";
-
-    /** The id under which the {@linkplain dev.parvi.core.schema.RpcCheck schemas} of stored requests and replies are kept. */
-    String RPCS = ".rpcs";
-
-    /** The id under which the names of {@linkplain dev.parvi.core.schema.StoredConsumers all consumers} are kept. */
-    String CONSUMER_CATALOG = ".consumers";
-
-    /** The id under which the state of the {@linkplain dev.parvi.core.schema.StoredIndexes indexes} is kept. */
-    String INDEXES = ".indexes";
 
     /**
      * Opens the store of {@code parvi.persistence.store}: {@code memory:}, or that of a {@link Provider} on the class path. Throws {@link

@@ -1,17 +1,16 @@
 package dev.parvi.persistence;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventLog.Fenced;
 import dev.parvi.persistence.StoreHealth.Stats;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Counts the operations of a store and logs lost fences. Thread-safe. */
 public final class StoreCounters {
-    private static final Logger LOG = LoggerFactory.getLogger(EventStore.class);
 
     private final LongAdder commits = new LongAdder();
     private final LongAdder failed = new LongAdder();
@@ -60,13 +59,14 @@ public final class StoreCounters {
     private void onFenced(Append append, Fenced lost) {
         // Parvi's own logs have several writers by design: nodes that start together, operators, and purges. The
         // slower ones read what the others have written and continue.
-        if (append.entity().startsWith(".")) return;
+        if (!DataKind.isEntity(append.entity())) return;
         fenced.increment();
-        LOG.warn(
-                "fence lost: {} expected revision {} and found {}; another writer has appended events, and nothing was stored for writer {}",
-                append.entity(),
-                append.expectedRevision(),
-                lost.headRevision(),
-                append.writer());
+        LoggerFactory.getLogger(EventStore.class)
+                .warn(
+                        "fence lost: {} expected revision {} and found {}; another writer has appended events, and nothing was stored for writer {}",
+                        append.entity(),
+                        append.expectedRevision(),
+                        lost.headRevision(),
+                        append.writer());
     }
 }

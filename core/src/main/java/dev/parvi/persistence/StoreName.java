@@ -81,6 +81,11 @@ public final class StoreName {
             return part.isEmpty() ? this : new Cursors(prefix + part + "~");
         }
 
+        /** A store that is restored in place keeps its name, so its cursors have the generation too. */
+        public Cursors in(long generation) {
+            return generation == 0 ? this : with(Long.toString(generation));
+        }
+
         public String shown(String stored) {
             return stored.isEmpty() ? "" : prefix + stored;
         }

@@ -1,5 +1,6 @@
 package dev.parvi.persistence;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
@@ -17,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * @param revision 0 if the store has always been a primary and has no backup
  */
 public record StoredRole(long revision, StoreRole role) {
-    public static final String LOG = ".role";
+    public static final String LOG = DataKind.ROLE.prefix();
 
     /** A standby stores an event with each cut. */
     private static final int KEPT = 100;

@@ -7,10 +7,12 @@ import com.google.protobuf.Message;
 import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.EventCheckpoint;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.InnerQuery;
+import dev.parvi.protobuf.OptionsProto;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.protobuf.Tombstone;
@@ -124,7 +126,15 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
     private S stateIn(EventCheckpoint checkpoint, long eventRevision) {
         requireType(type.stateNames(), checkpoint.getType(), eventRevision);
-        return parse(type.initialState(), checkpoint.getState(), eventRevision);
+        var stored = parse(type.initialState(), checkpoint.getState(), eventRevision);
+        if (!stored.getDescriptorForType().getOptions().hasExtension(OptionsProto.formerState)) return stored;
+        var rest = ReservedFields.drop(stored);
+        try (var ignored = ContextLoader.of(entity.getClass())) {
+            return rest.equals(stored) ? stored : entity.convertStored(rest, checkpoint.getState());
+        } catch (Throwable failure) {
+            throw new Unreplayable(
+                    "the state at revision " + eventRevision + " could not be converted: " + failure, failure);
+        }
     }
 
     private S applied(EventRecord event, long eventRevision) {
@@ -202,7 +212,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     /** Returns the outcome of the earlier command with the same key. */
     public CommandOutcome recall(EntityCommand command, OutcomeRecord known) {
         // The reply waits for its erasure. Only a consumer still needs it.
-        var isErased = Generations.stored(known.getRevision()) < forgotten();
+        var isErased = new ShownRevision(known.getRevision()).place() < forgotten();
         if (command.origin().isWebhook() && (isErased || isDeleted()))
             return recorded(command, OutcomeRecords.erased(known));
         return recorded(command, isErased && !command.hasFinalOutcome() ? OutcomeRecords.expired(command) : known);
@@ -326,7 +336,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
             return new Decision.Answer(Rejection.of(
                     Rejection.Code.ENTITY_FAILED,
                     "an entity of a restored store must have less than a billion events"));
-        var shown = Generations.shown(after, nextGeneration());
+        var shown = ShownRevision.of(after, nextGeneration()).value();
         var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, shown, now);
         var isOwn = OwnEvents.isCommand(command);
         var name = isOwn
@@ -335,7 +345,9 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         var builders = records(name, events, command, now);
         var last = builders.get(events.size() - 1);
         if (outcome != null) last.setOutcome(outcome);
-        if (forgets) last.setForgotten(after);
+        // The principal may be what is erased. A retry is recognised by its digest.
+        if (forgets && outcome != null) last.setOutcome(OutcomeRecords.in(last.build()));
+        if (forgets) last.setForgotten(after).clearPrincipal();
         if (checkpoints != null
                 && (isOwn
                         || forgets
@@ -353,7 +365,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     private Decision delete(EntityCommand command, Instant now) {
         var reply = Empty.getDefaultInstance();
         var after = revision() + 1;
-        var shown = Generations.shown(after, nextGeneration());
+        var shown = ShownRevision.of(after, nextGeneration()).value();
         if (revision() == 0)
             return new Decision.Answer(Rejection.of(Rejection.Code.NOT_FOUND, "there is nothing to delete"));
         var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, shown, now);
@@ -435,7 +447,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
         /** Returns the revision that clients see. */
         public long shownRevision() {
-            return Generations.shown(revision, generation);
+            return ShownRevision.of(revision, generation).value();
         }
 
         /** Executes a query at {@code now}. If the entity's code throws, the query is rejected. */

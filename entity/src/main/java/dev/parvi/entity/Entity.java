@@ -1,6 +1,8 @@
 package dev.parvi.entity;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,11 @@ public abstract class Entity<S extends Message, E extends Message> {
 
     /** Calls the entity's method for this event. Throws if this release does not know the event. */
     protected abstract S apply(S state, E event);
+
+    /** Calls the entity's method for a checkpoint that has values of the option {@code former_state}. */
+    protected S convertStored(S state, ByteString stored) throws InvalidProtocolBufferException {
+        return state;
+    }
 
     /** Stores these events atomically and in this order. */
     @SafeVarargs

@@ -49,6 +49,8 @@ public abstract class EventConsumer<E extends Message> {
      * Stands for the events of an entity up to {@link EventContext#revision}, because the first of them were removed before this consumer was
      * added or reset. {@link EventContext#state} is their result. Commands, timers and steps take effect only if the consumer has had none for
      * this entity before.
+     *
+     * <p>If a consumer does not override this method, such an entity is held. Override it with an empty body if the events do not matter.
      */
     protected void startedFromState(EventContext context) throws Exception {}
 

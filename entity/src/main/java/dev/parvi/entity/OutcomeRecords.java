@@ -70,6 +70,11 @@ public final class OutcomeRecords {
         return known.getCaller().equals(caller(known, principal));
     }
 
+    /** Returns whether the principal of an event is only known by its digest, because the command has erased the entity's data. */
+    public static boolean lacksPrincipal(EventRecord event) {
+        return event.getPrincipal().isEmpty() && !event.getOutcome().getCaller().isEmpty();
+    }
+
     /** With the key, the digests of one principal cannot be matched with each other. */
     private static ByteString caller(OutcomeRecord outcome, String principal) {
         return principal.isEmpty() ? ByteString.EMPTY : digest(StringValue.of(outcome.getIdempotencyKey() + principal));

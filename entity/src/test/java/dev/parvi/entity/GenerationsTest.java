@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.entity.CommandPipeline.Decision;
 import dev.parvi.entity.CommandPipeline.Limits;
 import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.EventRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,17 +34,19 @@ class GenerationsTest {
     void generations_grow_although_the_clock_does_not() {
         assertThat(Generations.next(0, NOW)).isEqualTo(GENERATION);
         assertThat(Generations.next(GENERATION, NOW)).isEqualTo(GENERATION + 1);
-        assertThat(Generations.of(Generations.shown(1, Generations.next(0, Instant.EPOCH))))
+        assertThat(new ShownRevision(ShownRevision.of(1, Generations.next(0, Instant.EPOCH))
+                                .value())
+                        .generation())
                 .isPositive();
     }
 
     @Test
     void a_shown_revision_contains_its_place_and_its_generation() {
-        assertThat(Generations.shown(2, GENERATION)).isEqualTo(SECOND);
-        assertThat(Generations.stored(SECOND)).isEqualTo(2);
-        assertThat(Generations.of(SECOND)).isEqualTo(GENERATION);
-        assertThat(Generations.stored(5_000_000_000L)).isEqualTo(5_000_000_000L);
-        assertThat(Generations.of(5_000_000_000L)).isZero();
+        assertThat(ShownRevision.of(2, GENERATION).value()).isEqualTo(SECOND);
+        assertThat(new ShownRevision(SECOND).place()).isEqualTo(2);
+        assertThat(new ShownRevision(SECOND).generation()).isEqualTo(GENERATION);
+        assertThat(new ShownRevision(5_000_000_000L).place()).isEqualTo(5_000_000_000L);
+        assertThat(new ShownRevision(5_000_000_000L).generation()).isZero();
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.lists.ListPages;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.persistence.EventLog.Append;
@@ -61,7 +62,7 @@ final class ConsumerCursorsTest {
                     .setNumber(index.number(type.name()))
                     .setFields(index.toString())
                     .setIsComplete(true);
-        append(store, EventStore.INDEXES, catalog.build());
+        append(store, DataKind.INDEXES.prefix(), catalog.build());
         var state = AuctionState.getDefaultInstance();
         for (var id : ids) {
             append(store, "auction/" + id, state);

@@ -2,7 +2,7 @@ package dev.parvi.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.persistence.EventStore;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +19,8 @@ class ContendedStartIT {
     void a_node_starts_although_writes_to_the_catalogs_time_out(@TempDir Path data) throws IOException {
         try (var node = TestNode.start(data, "--store", "troubled:sqlite:" + data.resolve("parvi.db"))) {
             assertThat(node.awaitReady().logged())
-                    .contains("a timeout for " + EventStore.SCHEMAS, "a timeout for " + EventStore.INDEXES);
+                    .contains(
+                            "a timeout for " + DataKind.SCHEMAS.prefix(), "a timeout for " + DataKind.INDEXES.prefix());
         }
     }
 }

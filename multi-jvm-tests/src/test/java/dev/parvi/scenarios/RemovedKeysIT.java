@@ -2,8 +2,8 @@ package dev.parvi.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.outcomes.RemovedKeys;
 import dev.parvi.core.removal.Copies;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandPipeline;
@@ -37,7 +37,7 @@ class RemovedKeysIT {
     /** Its events have no consequences. */
     private static final String POCKET = "pocket/" + Pockets.SUM;
 
-    private static final String DIGESTS = RemovedKeys.PREFIX + POCKET;
+    private static final String DIGESTS = DataKind.REMOVED_KEYS.prefix() + POCKET;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder = Path.of("");
@@ -87,7 +87,12 @@ class RemovedKeysIT {
             var logs = new StoreAdapter(store);
             storeOldEvents(logs);
             // A backup that lacks the events delays their removal until the node has started.
-            Copies.record(logs, BACKUP, Instant.now().minus(Duration.ofDays(1))).join();
+            Copies.change(
+                            logs,
+                            (copies, revision) -> copies.putMillis(
+                                    BACKUP,
+                                    Instant.now().minus(Duration.ofDays(1)).toEpochMilli()))
+                    .join();
             var cluster = site.startNodes(1, Pockets.arguments(folder));
             Copies.release(logs, BACKUP).join();
             Bank.eventually()

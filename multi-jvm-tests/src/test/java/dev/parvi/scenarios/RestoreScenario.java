@@ -6,13 +6,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.backup.BackupPlace;
 import dev.parvi.core.backup.Restore;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Progress;
 import dev.parvi.scenarios.Customers.Receipt;
 import dev.parvi.testkit.cluster.TestStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -101,7 +101,7 @@ class RestoreScenario {
                 var place = BackupPlace.open(backup(), ConfigFactory.empty())) {
             Restore.Result cut;
             try (var store = target.open()) {
-                cut = new Restore(store, place, Progress.silent(), InstantSource.system()).run(moment);
+                cut = new Restore(store, place, Progress.silent(), CopyHost.SYSTEM).run(moment);
             }
             assertThat(cut.latest()).isBeforeOrEqualTo(moment);
             System.out.printf(

@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.parvi.client.OutcomeUnknownException;
 import dev.parvi.client.ParviClient;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Export;
 import dev.parvi.core.copy.Import;
 import dev.parvi.core.copy.Progress;
 import dev.parvi.core.copy.Promotion;
-import dev.parvi.core.outcomes.RemovedKeys;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.removal.Copies;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.KeyTimes;
@@ -31,7 +32,6 @@ import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -155,7 +155,11 @@ class RetentionIT {
     @Order(4)
     void a_backup_that_has_stopped_delays_the_removal_until_it_is_released() throws Exception {
         try (var store = site.open()) {
-            Copies.record(new StoreAdapter(store), "backup:/gone", Instant.now().minus(Duration.ofHours(1)))
+            Copies.change(
+                            new StoreAdapter(store),
+                            (copies, revision) -> copies.putMillis(
+                                    "backup:/gone",
+                                    Instant.now().minus(Duration.ofHours(1)).toEpochMilli()))
                     .join();
         }
         add("pocket/held", 1, "");
@@ -211,7 +215,7 @@ class RetentionIT {
         try (var store = site.open()) {
             var logs = new StoreAdapter(store);
             Bank.eventually()
-                    .until(() -> logs.read(RemovedKeys.PREFIX + "pocket/gone", 1, 1, 1)
+                    .until(() -> logs.read(DataKind.REMOVED_KEYS.prefix() + "pocket/gone", 1, 1, 1)
                             .join()
                             .isEmpty());
         }
@@ -268,7 +272,7 @@ class RetentionIT {
         try (var quiet = new Site(TestStore.SQLITE, folder.resolve("quiet"));
                 var paused = new Site(TestStore.SQLITE, folder.resolve("paused"))) {
             try (var store = paused.open()) {
-                new Promotion(store, Progress.silent(), InstantSource.system()).force();
+                new Promotion(store, Progress.silent(), CopyHost.SYSTEM).force();
             }
             var waiting = paused.startNodes(1, arguments).node("A");
             TestNode.send("POST", waiting.url() + "/pocket/idle/add", "{\"amount\":1}");

@@ -2,6 +2,7 @@ package dev.parvi.scenarios;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventLog;
@@ -25,7 +26,7 @@ public final class TroubledProvider implements EventStore.Provider {
     private static final String KEY = "parvi.persistence.store";
     private static final Set<String> HEADS = Set.of("head", "recover");
     private static final long SLOWNESS_MILLIS = 600;
-    private static final Set<String> CATALOGS = Set.of(EventStore.SCHEMAS, EventStore.INDEXES);
+    private static final Set<String> CATALOGS = Set.of(DataKind.SCHEMAS.prefix(), DataKind.INDEXES.prefix());
 
     private final Set<Object> timedOut = ConcurrentHashMap.newKeySet();
 

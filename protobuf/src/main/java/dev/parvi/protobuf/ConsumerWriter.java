@@ -4,6 +4,7 @@ import static dev.parvi.protobuf.EntityModel.methodOf;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.compiler.PluginProtos.CodeGeneratorResponse;
+import dev.parvi.protobuf.schema.Retention;
 
 /** Generates the base class of a consumer: the dispatch, and one empty method for each event. */
 final class ConsumerWriter {
@@ -35,9 +36,11 @@ final class ConsumerWriter {
                 + EntityGenerator.class.getName() + "\", comments = " + JavaSource.literal(file) + ")");
         java.open("public abstract class " + entity.consumerClass() + " extends "
                 + java.name(ENTITY_PACKAGE, "EventConsumer") + "<" + event + ">");
-        // The build reads this constant from the class file, where the comment is missing.
+        // The build reads these constants from the class file, where the comment is missing.
         java.line("private static final " + java.name("java.lang", "String") + " PROTO_FILE = "
                 + JavaSource.literal(file) + ";");
+        if (Retention.of(entity.service()).isDeclared())
+            java.line("private static final boolean HAS_RETENTION = true;");
         java.line("").line("@" + java.name("java.lang", "Override"));
         java.open("public final " + java.name(ENTITY_PACKAGE, "EntityType") + "<?, " + event + "> type()")
                 .line("return " + entity.entityClass() + ".TYPE;")

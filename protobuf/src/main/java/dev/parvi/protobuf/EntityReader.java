@@ -12,6 +12,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.parvi.protobuf.Mistake.Place;
+import dev.parvi.protobuf.schema.FormerState;
 import dev.parvi.protobuf.schema.ListIndex;
 import dev.parvi.protobuf.schema.Retention;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ final class EntityReader {
             var event = message(service, "event", options.getEvent());
             var cases = event == null ? null : cases(event);
             if (state != null) checkIndexes(state);
+            if (state != null) checkFormerState(state);
             if (state != null && event != null && cases != null)
                 entities.add(new EntityModel(service, typeName, state, event, cases));
         }
@@ -148,6 +150,17 @@ final class EntityReader {
                     optionOf(service),
                     String.valueOf(wrong.getMessage()),
                     "write a number above 0 and one of the units s, m, h and d, such as \"24h\"");
+        }
+    }
+
+    private void checkFormerState(Descriptor state) {
+        try {
+            FormerState.of(state);
+        } catch (IllegalArgumentException wrong) {
+            refuse(
+                    sources.of(state, DescriptorProto.OPTIONS_FIELD_NUMBER, OptionsProto.formerState.getNumber()),
+                    String.valueOf(wrong.getMessage()),
+                    "name a message that has the lost fields under their reserved numbers, and the fields that lead to them");
         }
     }
 

@@ -6,6 +6,7 @@ import static dev.parvi.protobuf.EntityModel.methodOf;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.compiler.PluginProtos.CodeGeneratorResponse;
+import dev.parvi.protobuf.schema.FormerState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +47,7 @@ final class EntityWriter {
         entity.service().getMethods().forEach(this::writeRpc);
         entity.cases().getFields().forEach(this::writeEvent);
         entity.cases().getFields().forEach(this::writeFactories);
+        FormerState.of(entity.state()).ifPresent(this::writeConvert);
         writeDecide();
         writeApply();
         java.close();
@@ -148,6 +150,21 @@ final class EntityWriter {
                                 .distinct()
                                 .count()
                         == fields.size();
+    }
+
+    private void writeConvert(FormerState former) {
+        var message = java.name(ProtocNames.classOf(former.message()));
+        java.line("")
+                .javadoc(
+                        "",
+                        "Returns a stored state with the values of the fields that it has lost. Some of these may have none.");
+        java.line("protected abstract " + state + " convert(" + state + " state, " + message + " former);");
+        java.line("").line("@" + java.name("java.lang", "Override"));
+        java.open("protected final " + state + " convertStored(" + state + " state, "
+                        + java.name("com.google.protobuf", "ByteString") + " stored) throws "
+                        + java.name("com.google.protobuf", "InvalidProtocolBufferException"))
+                .line("return convert(state, " + message + ".parseFrom(stored));")
+                .close();
     }
 
     private void writeDecide() {

@@ -20,7 +20,6 @@ import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
-import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.health.Liveness;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.history.AvailableQueries;
@@ -149,7 +148,7 @@ final class NodeStarter {
                 backup.orElse(null),
                 code.typeNames(),
                 opened.unservedTypes());
-        return join(node, entry, code, generation, role, opened.hasIndexes());
+        return join(node, entry, code, generation, role, opened);
     }
 
     private BooleanSupplier stopping(StandbyNode standby) {
@@ -211,13 +210,12 @@ final class NodeStarter {
             ServedCode code,
             StoreGeneration generation,
             StoredRole role,
-            boolean hasIndexes) {
+            OpenedStore opened) {
         var system = node.system();
         var up = new CompletableFuture<Void>();
         var address = Cluster.get(system).selfMember().address().toString();
         var readiness = new Readiness(up::isDone, node.entities(), address, settings);
-        var consumers = Consumers.withPurgers(code.consumers(), code.types(), node.store());
-        var positions = new ConsumerAdmin(consumers, node.store());
+        var positions = new ConsumerAdmin(code.consumers(), opened.purgedTypes(), node.store());
         var liveness = Liveness.watch(system.dispatcher()::execute, node.store(), settings.starvedAfter());
         termination.thenRun(liveness::close);
         ManagementPort.serve(node, code, positions, readiness, liveness, all.console());
@@ -240,15 +238,15 @@ final class NodeStarter {
         tasks.whenAdmitted("consumer-start", () -> {
             up.complete(null);
             if (settings.runsConsumers())
-                tasks.consume(code, consumers, all.http().limits().idBytesMax(), generation, shutdown);
+                tasks.consume(code, opened.purgedTypes(), all.http().limits().idBytesMax(), generation, shutdown);
         });
         tasks.backUp(shutdown);
         tasks.watchThisMachine();
         tasks.updateMetrics(readiness, positions);
         entry.join(node.contactPoint());
-        if (hasIndexes) tasks.whenAdmitted("index-start", () -> tasks.buildIndexes(code.entities()));
-        if (RetentionTask.isNeededFor(code.types()))
-            tasks.whenAdmitted("retention-start", () -> tasks.removeOldData(code.types()));
+        if (opened.hasIndexes()) tasks.whenAdmitted("index-start", () -> tasks.buildIndexes(code.entities()));
+
+        tasks.whenAdmitted("retention-start", () -> tasks.removeOldData(code.types(), code.shortened()));
         return new Node(node, readiness, liveness, termination);
     }
 }

@@ -1,11 +1,14 @@
 package dev.parvi.runtime;
 
+import dev.parvi.core.logs.RemovalReason;
+import dev.parvi.core.removal.RetentionPass;
+import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
-import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.NotServing;
 import dev.parvi.metrics.TaskMetrics;
 import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.protobuf.schema.Retention;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.cluster.StoreOwnership;
 import dev.parvi.runtime.config.StartFailure;
@@ -24,6 +27,7 @@ import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.pekko.cluster.Cluster;
@@ -102,7 +106,7 @@ final class NodeTasks {
     /** Starts the connectors, and then the consumers. */
     void consume(
             ServedCode code,
-            List<EventConsumer<?>> consumers,
+            List<String> purged,
             int idBytesMax,
             StoreGeneration generation,
             GracefulShutdown shutdown) {
@@ -112,16 +116,16 @@ final class NodeTasks {
                 client,
                 StoreOwnership.name(node.settings(), directory),
                 generation.role().join());
-        Supplier<CompletableFuture<Void>> stopConsumers = consumers.isEmpty()
+        Supplier<CompletableFuture<Void>> stopConsumers = code.consumers().isEmpty() && purged.isEmpty()
                 ? () -> CompletableFuture.completedFuture(null)
-                : start(consumers, client, code, idBytesMax)::stop;
+                : start(purged, client, code, idBytesMax)::stop;
         shutdown.stopFirst(() -> connectors.stop(stopConsumers.get()));
         // They must also stop after a crash of the actor system, and before their instances are closed.
         termination.thenRun(() -> connectors.stop(stopConsumers.get()).join());
     }
 
-    private Consumers start(List<EventConsumer<?>> consumers, ClientWithLists client, ServedCode code, int idBytesMax) {
-        var started = Consumers.start(node.system(), consumers, client, code.entities(), idBytesMax);
+    private Consumers start(List<String> purged, ClientWithLists client, ServedCode code, int idBytesMax) {
+        var started = Consumers.start(node.system(), code.consumers(), purged, client, code.entities(), idBytesMax);
         node.entities().onStored(started::onStored);
         return started;
     }
@@ -135,8 +139,13 @@ final class NodeTasks {
         whenAdmitted("backup-start", () -> backup.start(cluster, node.store()));
     }
 
-    void removeOldData(List<EntityType<?, ?>> types) {
-        termination.thenRun(new RetentionTask(cluster, node.store(), node.entities(), types)::close);
+    void removeOldData(List<EntityType<?, ?>> types, Map<String, Retention> shortened) {
+        var logs = new StoreAdapter(node.store());
+        for (var type : types)
+            if (!RemovalReason.anyAppliesTo(type))
+                RetentionPass.expectReplies(logs, type.name()).join();
+        if (types.stream().anyMatch(RemovalReason::anyAppliesTo))
+            termination.thenRun(new RetentionTask(cluster, node.store(), node.entities(), types, shortened)::close);
     }
 
     void buildIndexes(List<Entity<?, ?>> entities) {

@@ -8,6 +8,7 @@ import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.cluster.StoreOwnership;
 import dev.parvi.runtime.code.StoredSchemas;
 import dev.parvi.runtime.config.StartFailure;
+import dev.parvi.runtime.consumers.Consumers;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.apache.pekko.actor.ActorSystem;
  *
  * @param unservedTypes as in {@link dev.parvi.runtime.management.NodeComponents}
  */
-record OpenedStore(Map<String, String> unservedTypes, boolean hasIndexes) {
+record OpenedStore(Map<String, String> unservedTypes, boolean hasIndexes, List<String> purgedTypes) {
     /** Nodes that start together compete for the same records, so a write may time out on a store that is available. */
     private static final Duration RETRIES_MIN = Duration.ofSeconds(30);
 
@@ -37,7 +38,10 @@ record OpenedStore(Map<String, String> unservedTypes, boolean hasIndexes) {
                 StoredSchemas.require(store, code.types(), code.consumers(), code.connectors(), all.node(), timeout);
         var hasIndexes = orRefuseStart(() -> store.lists().isPresent()
                 && UnusableStore.retryFor(() -> StoredIndexes.declare(store, code.entities()), timeout));
-        return new OpenedStore(unserved, hasIndexes);
+        return new OpenedStore(
+                unserved,
+                hasIndexes,
+                orRefuseStart(() -> UnusableStore.retryFor(() -> Consumers.purged(code.types(), store), timeout)));
     }
 
     private static <T> T orRefuseStart(Supplier<T> access) {

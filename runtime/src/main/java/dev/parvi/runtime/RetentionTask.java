@@ -1,5 +1,6 @@
 package dev.parvi.runtime;
 
+import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.removal.RetentionPass;
 import dev.parvi.core.store.StoreAdapter;
@@ -8,14 +9,16 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.metrics.RetentionMetrics;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
+import dev.parvi.protobuf.schema.Retention;
+import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.history.StateReplayer;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -32,8 +35,8 @@ final class RetentionTask implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionTask.class);
     private static final String ROLE = "retention-";
 
-    /** Releases without it neither store nor read the digests of removed keys, so nothing is removed beside them. */
-    private static final String FORMAT = ", digests";
+    /** Releases without it lack the digests of removed keys or the types of recorded replies, so nothing is removed beside them. */
+    private static final String FORMAT = ", digests, replies";
 
     private static final String PAUSED =
             "the store was restored or imported, so the removal and the expiry wait until a node runs consumers";
@@ -44,7 +47,7 @@ final class RetentionTask implements AutoCloseable {
 
     private final EqualReleases releases;
     private final DeliveryStore store;
-    private final Map<String, RetentionPass> passes = new TreeMap<>();
+    private final List<RetentionPass> passes = new ArrayList<>();
     private final List<String> aging;
     private final long startedMillis = System.currentTimeMillis();
     private final RetentionMetrics metrics = new RetentionMetrics();
@@ -53,25 +56,32 @@ final class RetentionTask implements AutoCloseable {
     private final boolean isRestored;
     private volatile boolean wasPaused;
 
-    RetentionTask(Cluster cluster, EventStore events, EntityClient client, List<EntityType<?, ?>> types) {
+    RetentionTask(
+            Cluster cluster,
+            EventStore events,
+            EntityClient client,
+            List<EntityType<?, ?>> types,
+            Map<String, Retention> shortened) {
         this.isRestored = isRestored(events);
         this.releases = new EqualReleases(cluster, ROLE);
         this.store = new StoreAdapter(events);
-        for (var type : types)
-            if (type.retention().isDeclared())
-                passes.put(
-                        type.name(),
-                        new RetentionPass(new RetentionPass.Setting(store, client, type, InstantSource.system())));
+        for (var type : types) {
+            var retention = shortened.getOrDefault(type.name(), type.retention());
+            if (!retention.equals(type.retention()))
+                LOG.warn(
+                        "{} {}, because {} is set. That is only for tests",
+                        type,
+                        retention,
+                        NodeSettings.SHORTENED_KEEP);
+            passes.addAll(RetentionPass.of(
+                    new RetentionPass.Setting(store, client, type, retention, InstantSource.system())));
+        }
         this.aging = types.stream()
                 .filter(type -> type.retention().window() != null)
                 .map(EntityType::name)
                 .toList();
         this.removing = PeriodicTask.every(PAUSE, "retention", this::remove);
         this.measuring = PeriodicTask.every(DELAY_EVERY, "retention-metrics", this::measure);
-    }
-
-    static boolean isNeededFor(List<EntityType<?, ?>> types) {
-        return types.stream().anyMatch(type -> type.retention().isDeclared());
     }
 
     /** Returns why nothing is removed at the moment, or an empty string. */
@@ -98,14 +108,14 @@ final class RetentionTask implements AutoCloseable {
         return EqualReleases.roles(
                 ROLE,
                 types.stream()
-                        .filter(type -> type.retention().isDeclared())
+                        .filter(RemovalReason::anyAppliesTo)
                         .map(type -> type + " " + type.retention() + FORMAT)
                         .collect(Collectors.toSet()));
     }
 
     /** Each type gets one page, so that a large one does not delay the others. A page with a long history may take minutes. */
     private void remove(Runnable onProgress) throws InterruptedException, ExecutionException {
-        for (var pass : passes.values()) {
+        for (var pass : passes) {
             if (!releases.isLeader() || !mayRemove()) return;
             var step = pass.step();
             while (step.copy()

@@ -6,6 +6,7 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.protobuf.schema.Retention;
 import dev.parvi.runtime.code.Connectors;
 import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.NodeSettings;
@@ -15,17 +16,26 @@ import dev.parvi.runtime.outputs.Webhooks;
 import dev.parvi.sharding.MemberRoles;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The code that a node runs for its user.
  *
  * @param consumers those of the user and those of the connectors
+ * @param shortened by type, the retention that a test wants in place of the declared one
  */
-record ServedCode(List<Entity<?, ?>> entities, Connectors connectors, List<EventConsumer<?>> consumers) {
+record ServedCode(
+        List<Entity<?, ?>> entities,
+        Connectors connectors,
+        List<EventConsumer<?>> consumers,
+        Map<String, Retention> shortened) {
     static ServedCode of(UserCode code, Config config, HttpSettings http) {
         var connectors = Connectors.of(config, http, code, new Webhooks());
         return new ServedCode(
-                code.entities(), connectors, NodeSettings.reading(() -> connectors.with(code.consumers())));
+                code.entities(),
+                connectors,
+                NodeSettings.reading(() -> connectors.with(code.consumers())),
+                NodeSettings.shortenedKeep(config, typesOf(code.entities())));
     }
 
     static List<EntityType<?, ?>> typesOf(List<Entity<?, ?>> entities) {

@@ -17,7 +17,7 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.metrics.EntityMetrics.End;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.SnapshotRecord;
@@ -162,7 +162,8 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private void onSnapshot(SnapshotOffer offer) {
         snapshotRevision = offer.metadata().sequenceNr();
         recovered.step(() -> pipeline.restore((SnapshotRecord) offer.snapshot()));
-        live.onRestored(Generations.shown(snapshotRevision, pipeline.version().generation()));
+        live.onRestored(ShownRevision.of(snapshotRevision, pipeline.version().generation())
+                .value());
     }
 
     private void onRecovered() {
@@ -329,7 +330,8 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     private void onEventStored(Object stored) {
         var event = stored instanceof ListedEvent listed ? listed.event() : (EventRecord) stored;
-        publish(Generations.shown(live.storedRevision() + 1, event.getGeneration()));
+        publish(ShownRevision.of(live.storedRevision() + 1, event.getGeneration())
+                .value());
         if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) purge.begin();
         sequencer.onStored(live.storedRevision());
         if (snapshots != null && !snapshots.isEmpty() && snapshots.getFirst().getRevision() <= live.storedRevision())
@@ -385,7 +387,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     @Override
     public void checkEventsUnused(BiConsumer<@Nullable Boolean, @Nullable Throwable> then) {
-        when(Purger.isUnused(node.store(), type, persistenceId, live.storedRevision()), then);
+        when(Purger.isUnused(node.store(), persistenceId, live.storedRevision()), then);
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.parvi.sharding;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.entity.CommandPipeline.Version;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.LiveView.Phase;
 import dev.parvi.sharding.explain.CommandTimes;
@@ -50,7 +50,7 @@ final class LiveEntity {
 
     /** Returns the revision of the last stored event as clients see it. */
     long shownRevision() {
-        return Generations.shown(revision, generation);
+        return ShownRevision.of(revision, generation).value();
     }
 
     ActorRef actor() {
@@ -123,8 +123,8 @@ final class LiveEntity {
      * @param oldestMillis the time of the oldest outcome in memory, in milliseconds since 1970; 0 if there is none
      */
     synchronized void onStored(long shownRevision, Version<?, ?> now, int outcomesRemembered, long oldestMillis) {
-        revision = Generations.stored(shownRevision);
-        generation = Generations.of(shownRevision);
+        revision = new ShownRevision(shownRevision).place();
+        generation = new ShownRevision(shownRevision).generation();
         version = now;
         outcomes = outcomesRemembered;
         oldestOutcomeMillis = oldestMillis;

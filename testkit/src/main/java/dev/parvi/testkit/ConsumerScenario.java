@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,9 @@ public final class ConsumerScenario<E extends Message> {
     private final EventConsumer<E> consumer;
     private final String id;
     private final Map<String, CommandOutcome> outcomes = new HashMap<>();
-    private final ScenarioTimers timers = new ScenarioTimers();
+    /** The scheduled commands, by the names of their timers. */
+    private final Map<String, EntityCommand> timers = new LinkedHashMap<>();
+
     private final List<EntityCommand> sent = Collections.synchronizedList(new ArrayList<>());
     private final Map<String, List<String>> listed = new HashMap<>();
     private @Nullable Message state;
@@ -129,7 +132,9 @@ public final class ConsumerScenario<E extends Message> {
         var delivery = new InMemoryDelivery(consumer, id, ++revision, record.build(), new Receivers(), this::state);
         var first = delivery.run();
         if (repeats) repeat(delivery, first);
-        timers.change(consumer.name(), first);
+        for (var change : first.timers())
+            if (change.isCancellation()) timers.remove(change.name());
+            else timers.put(change.name(), first.commandOf(change));
         return this;
     }
 
@@ -201,8 +206,9 @@ public final class ConsumerScenario<E extends Message> {
     @SafeVarargs
     public final ConsumerScenario<E> thenScheduled(
             Instant time, Function<EntityClient, CompletableFuture<?>>... expected) {
-        var scheduled =
-                timers.all().stream().filter(timer -> timer.time().equals(time)).map(timer -> text(timer.command()));
+        var scheduled = timers.values().stream()
+                .filter(command -> command.notBefore().equals(time))
+                .map(ConsumerScenario::text);
         return require("commands for " + time, textOf(expected), scheduled);
     }
 
@@ -211,7 +217,7 @@ public final class ConsumerScenario<E extends Message> {
         return require(
                 "scheduled commands",
                 Stream.of(),
-                timers.all().stream().map(timer -> text(timer.command()) + " at " + timer.time()));
+                timers.values().stream().map(command -> text(command) + " at " + command.notBefore()));
     }
 
     private static Stream<String> textOf(Function<EntityClient, CompletableFuture<?>>[] commands) {

@@ -57,7 +57,7 @@ public final class EntityScenario<S extends Message, E extends Message> {
     /** Adds stored events. */
     @SafeVarargs
     public final EntityScenario<S, E> given(E... stored) {
-        for (var event : stored) history.add(event, now);
+        history.add(List.of(stored), now);
         history.check();
         return this;
     }
@@ -185,7 +185,7 @@ public final class EntityScenario<S extends Message, E extends Message> {
     /** Checks that exactly these events are still stored, after retention and erasure have removed the others. */
     @SafeVarargs
     public final EntityScenario<S, E> thenStored(E... expected) {
-        var stored = history.stored(now);
+        var stored = history.stored();
         return require(
                 List.of(expected).equals(stored),
                 "stored events",

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The deliveries of one event to a consumer within a test, with the context that nodes use. Attempts of steps have no pauses and no time limits. */
+/** The deliveries of one event to a consumer within a {@link ConsumerScenario}, with the context that nodes use. Attempts of steps have no pauses and no time limits. */
 final class InMemoryDelivery implements DeliveryClient {
     private final EventConsumer<?> consumer;
     private final Logs.Entry stored;
@@ -50,6 +50,8 @@ final class InMemoryDelivery implements DeliveryClient {
     /** Returns the context of the handled event. Throws the exception of the consumer's method, or a {@link CompletionException} with that of an awaited stage. */
     DeliveryContext run() {
         var context = new DeliveryContext(consumer, stored, this, EntityIds.BYTES_MAX);
+        // A test may start any consumer from a state.
+        context.force();
         try {
             context.deliver();
         } catch (Exception failure) {

@@ -3,8 +3,6 @@ package dev.parvi.testkit;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import dev.parvi.core.ownership.Ownership;
-import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -17,6 +15,7 @@ import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.simulation.Application;
 import dev.parvi.testkit.simulation.Seeds;
 import dev.parvi.testkit.simulation.SimulatedRun;
+import dev.parvi.testkit.simulation.Surroundings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,8 +25,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,10 +57,8 @@ public final class Simulation {
     private @Nullable BiConsumer<EntityClient, RandomGenerator> clients;
     private Consumer<World> invariant = world -> {};
     private Duration horizon = Duration.ofHours(1);
-    private UnaryOperator<DeliveryStore> entityStores = UnaryOperator.identity();
-    private UnaryOperator<DeliveryStore> workerStores = UnaryOperator.identity();
-    private UnaryOperator<Ownership> ownerships = UnaryOperator.identity();
-    private boolean hasRoster = true;
+    private final List<EventConsumer<?>> readModels = new ArrayList<>();
+    private final Surroundings surroundings = new Surroundings();
 
     private Simulation() {}
 
@@ -77,7 +74,7 @@ public final class Simulation {
         return this;
     }
 
-    /** Sets all consumers of a release that some seeds deploy by a rolling update. A consumer with the same name replaces the old one. */
+    /** Sets all consumers of a release that some seeds deploy by a rolling update, and some of them roll back. A consumer with the same name replaces the old one. */
     public Simulation nextRelease(EventConsumer<?>... all) {
         nextRelease = List.of(all);
         return this;
@@ -110,22 +107,39 @@ public final class Simulation {
         return this;
     }
 
-    /** Decorates the store of each node, to show that the simulation finds a fault. */
-    Simulation stores(UnaryOperator<DeliveryStore> ofEntities, UnaryOperator<DeliveryStore> ofWorkers) {
-        entityStores = ofEntities;
-        workerStores = ofWorkers;
+    /** Adds a system that consumers call. A seed fails if it executes one request twice. */
+    public Simulation provider(SimulatedProvider provider) {
+        surroundings.addProvider(provider.calls);
         return this;
     }
 
-    /** Decorates what permits the entities of each node to load and to answer, to show that the simulation finds a fault. */
-    Simulation ownerships(UnaryOperator<Ownership> ofEntities) {
-        ownerships = ofEntities;
+    /**
+     * Adds the consumer of a read model to all releases. After a restore, the operator empties the model and resets the consumer. Let an invariant
+     * compare it with the states.
+     *
+     * @param empty removes all rows. It is also called before each seed
+     */
+    public Simulation readModel(EventConsumer<?> consumer, Runnable empty) {
+        readModels.add(consumer);
+        surroundings.addReadModel(consumer.name(), empty);
         return this;
     }
 
-    /** Runs nodes of a release before the roster. Several of them write the same entity, and their answers may be outdated. */
-    Simulation withoutRoster() {
-        hasRoster = false;
+    /** Replaces the option {@code keep} of a type with a shorter time. Seeds wait for removals if it is at most a minute. */
+    public Simulation keep(EntityType<?, ?> type, Duration time) {
+        surroundings.shorten(entity(type).type(), time);
+        return this;
+    }
+
+    /** Lets the operator of some seeds force purges. The processes that this disturbs count as {@linkplain World#isResolved resolved}. */
+    public Simulation forcingPurges() {
+        surroundings.forcePurges();
+        return this;
+    }
+
+    /** Breaks a part of Parvi, to show that the simulation finds the fault. */
+    Simulation breaking(Consumer<Surroundings> part) {
+        part.accept(surroundings);
         return this;
     }
 
@@ -153,29 +167,26 @@ public final class Simulation {
 
     private Seeds seeds() {
         if (clients == null) throw new IllegalStateException("nothing would happen; call clients(...) first");
-        requireValid(consumers);
-        requireValid(nextRelease);
         return new Seeds(new Application(
                 entities,
-                List.copyOf(consumers),
-                nextRelease,
+                release(consumers),
+                nextRelease.isEmpty() ? List.of() : release(nextRelease),
                 setUp,
                 clients,
                 result -> invariant.accept(new World(result)),
                 horizon,
-                entityStores,
-                workerStores,
-                ownerships,
-                hasRoster));
+                surroundings));
     }
 
-    private void requireValid(List<EventConsumer<?>> release) {
+    private List<EventConsumer<?>> release(List<EventConsumer<?>> own) {
+        var release = Stream.concat(own.stream(), readModels.stream()).toList();
         var names = new HashSet<String>();
         for (var consumer : release) {
             entity(consumer.type());
             if (!names.add(consumer.name()))
                 throw new IllegalArgumentException("two consumers are called " + consumer.name());
         }
+        return release;
     }
 
     private Entity<?, ?> entity(EntityType<?, ?> type) {
@@ -184,7 +195,7 @@ public final class Simulation {
         return entity;
     }
 
-    /** What the store contains at the end of a seed. After a restore, it lacks the commands that followed the backup. */
+    /** What the store contains at the end of a seed. After a restore, clients have repeated the lost commands, which were decided again. */
     public final class World {
         private final SimulatedRun result;
 
@@ -218,7 +229,12 @@ public final class Simulation {
             return events;
         }
 
-        /** Returns whether the operator has forced or skipped an event of this entity, because its delivery differed from an earlier one. */
+        /** Returns whether any event, outcome, step, timer or position in the store contains this text, such as a name that was erased. */
+        public boolean stores(String text) {
+            return result.isStored().test(text);
+        }
+
+        /** Returns whether the operator has forced or skipped an event or a purge that concerns this entity, or has removed a consumer of it. */
         public boolean isResolved(EntityType<?, ?> type, String id) {
             return result.resolved().contains(new EntityName(type.name(), id).text());
         }

@@ -10,9 +10,12 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.OwnEvents;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventRecord;
-import java.time.Duration;
+import dev.parvi.testkit.simulation.MemoryNode;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,78 +24,90 @@ import java.util.List;
  * when it moves an entity.
  */
 final class TestedHistory<S extends Message, E extends Message> {
-    private static final CommandPipeline.Limits LIMITS = new CommandPipeline.Limits(128, Duration.ofHours(24));
+    private static final CommandPipeline.Limits LIMITS = MemoryNode.LIMITS;
     /** Limits the number of snapshots that a long history is restored from. */
     private static final int SNAPSHOTS_MAX = 16;
 
     private final Entity<S, E> entity;
     private final EntityType<S, E> type;
     private final String id;
-    private final CommandPipeline<S, E> live;
+    private final String name;
+    private final MemoryNode node;
+
+    /** All events, also those that the node has removed. */
     private final List<EventRecord> stored = new ArrayList<>();
 
     TestedHistory(Entity<S, E> entity, String id) {
         this.entity = entity;
         this.type = entity.type();
         this.id = id;
-        this.live = CommandPipeline.of(entity, id, LIMITS);
+        this.name = new EntityName(type.name(), id).text();
+        this.node = new MemoryNode(
+                InstantSource.fixed(EntityScenario.START), List.of(entity), event -> stored.add(event.event()));
     }
 
-    /** Adds an event as if an earlier command had stored it. */
-    void add(E event, Instant time) {
-        var record = EventRecord.newBuilder()
-                .setType(type.event().getDescriptorForType().getFullName())
-                .setPayload(event.toByteString())
-                .setTimeMillis(time.toEpochMilli())
-                .build();
-        replay(live, record, stored.size() + 1);
-        stored.add(record);
+    @SuppressWarnings("unchecked")
+    private CommandPipeline<S, E> live() {
+        return (CommandPipeline<S, E>) node.pipelineOf(name);
+    }
+
+    /** Adds events as if earlier commands had stored them. */
+    void add(List<E> events, Instant time) {
+        var records = events.stream()
+                .map(event -> EventRecord.newBuilder()
+                        .setType(type.event().getDescriptorForType().getFullName())
+                        .setPayload(event.toByteString())
+                        .setTimeMillis(time.toEpochMilli())
+                        .build())
+                .toList();
+        var tried = replayedFrom(0);
+        for (var record : records) replay(tried, record, tried.revision() + 1);
+        if (!records.isEmpty()) node.append(name, records);
     }
 
     /** Decides the command on the live entity and on a restored copy. Both results must be equal. */
     Decided<E> decide(EntityCommand command, Instant now) {
         age(now);
-        var expired = aged().ofExpiredKey(command, now);
-        if (expired.isPresent()) return new Decided<>(List.of(), expired.get());
         var second = toDecided(replayedFrom(0).decide(command, now));
-        var decision = live.decide(command, now);
-        var first = toDecided(decision);
+        var before = stored.size();
+        var outcome = node.ask(command).join();
+        var first = new Decided<>(toEvents(stored.subList(before, stored.size())), outcome);
+        // Only the store knows some keys.
+        if (outcome instanceof CommandOutcome.Completed completed && completed.replayed()
+                || outcome instanceof Rejection rejection
+                        && (rejection.code() == Rejection.Code.KEY_EXPIRED
+                                || rejection.code() == Rejection.Code.KEY_REUSED)) return first;
         if (!first.text().equals(second.text()) || !first.events().equals(second.events()))
             throw new AssertionError(command.method().name() + " is not a pure function: on one state it decided"
                     + "\n  once:  " + first.text() + "\n  again: " + second.text()
                     + "\nIt may depend only on its arguments; the time is context.time().");
-        decision.fold(answer -> false, append -> stored.addAll(append.events()));
         return first;
     }
 
     /** Stores the checkpoint and the expiry that an idle entity gets up to this time. */
     void age(Instant now) {
-        for (var due = aged().next(true); due.isPresent() && !due.get().time().isAfter(now); due = aged().next(true))
-            live.decide(due.get().command(type, id), due.get().time())
-                    .fold(answer -> false, append -> stored.addAll(append.events()));
+        node.advanceTo(now);
+        node.setTime(now);
     }
 
-    private AgedHistory aged() {
-        return new AgedHistory(type, stored);
-    }
-
-    /** Returns the events of the entity's code that are still stored at this time. */
-    List<E> stored(Instant now) {
-        return toEvents(aged().stored(now));
+    /** Returns the events of the entity's code that are still stored. */
+    List<E> stored() {
+        return toEvents(node.storedOf(name));
     }
 
     boolean isExpired() {
-        return live.isExpired();
+        return live().isExpired();
     }
 
     /** Replays all events from the start, and from several snapshots. */
     void check() {
+        var live = state();
         var step = Math.max(1, stored.size() / SNAPSHOTS_MAX);
         for (var revision = 0; revision <= stored.size(); revision += step) {
             var replayed = replayedFrom(revision).state();
-            if (!replayed.equals(live.state()))
+            if (!replayed.equals(live))
                 throw new AssertionError("replay does not produce the state after the commands"
-                        + "\n  live:     " + AssertionText.of(live.state())
+                        + "\n  live:     " + AssertionText.of(live)
                         + "\n  replayed: " + AssertionText.of(replayed)
                         + (revision == 0 ? "" : " (from the snapshot at revision " + revision + ")")
                         + "\nEvent handlers may depend only on the state and the event.");
@@ -100,15 +115,15 @@ final class TestedHistory<S extends Message, E extends Message> {
     }
 
     S state() {
-        return live.state();
+        return live().state();
     }
 
     boolean isDeleted() {
-        return live.isDeleted();
+        return live().isDeleted();
     }
 
     long revision() {
-        return live.revision();
+        return live().revision();
     }
 
     /** Returns a copy of the entity, restored from a snapshot at this revision and the later events. */

@@ -3,11 +3,11 @@ package dev.parvi.testkit;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.parvi.core.delivery.StepLog;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.outcomes.OutcomeLog;
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeEntry;
 import dev.parvi.protobuf.PlannedSteps;
@@ -15,6 +15,7 @@ import dev.parvi.protobuf.StepResult;
 import dev.parvi.testkit.shop.ChanceSteps;
 import dev.parvi.testkit.shop.OrderSteps;
 import dev.parvi.testkit.shop.Shop;
+import dev.parvi.testkit.simulation.Surroundings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -30,7 +31,7 @@ final class BrokenVariantsTest {
         assertFound("has two outcomes", store -> new ForwardingStore(store) {
             @Override
             public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
-                var isDropped = log.startsWith(OutcomeLog.PREFIX)
+                var isDropped = log.startsWith(DataKind.OUTCOMES.prefix())
                         && events.get(0).hasOutcome()
                         && !events.get(0).getOutcome().getRequestDigest().isEmpty();
                 return isDropped ? completedFuture(true) : super.append(log, expectedHead, events);
@@ -44,7 +45,7 @@ final class BrokenVariantsTest {
         UnaryOperator<DeliveryStore> broken = store -> new ForwardingStore(store) {
             @Override
             public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
-                var isIntent = log.startsWith(OutcomeLog.PREFIX)
+                var isIntent = log.startsWith(DataKind.OUTCOMES.prefix())
                         && new Entry(log, 0, events.get(0))
                                         .payload(OutcomeEntry.getDefaultInstance())
                                         .getEventsCount()
@@ -54,7 +55,10 @@ final class BrokenVariantsTest {
         };
         assertFound(
                 "has another outcome too",
-                SimulationTest.shop().withoutRoster().clients(Shop::compete).stores(broken, broken));
+                SimulationTest.shop()
+                        .breaking(Surroundings::dropRoster)
+                        .clients(Shop::compete)
+                        .breaking(parts -> parts.decorateStores(broken, broken)));
     }
 
     @Test
@@ -62,7 +66,9 @@ final class BrokenVariantsTest {
         assertFound("money is not conserved", store -> new ForwardingStore(store) {
             @Override
             public CompletableFuture<List<Entry>> find(String log, String key, long head) {
-                return log.startsWith(StepLog.PREFIX) ? completedFuture(List.of()) : super.find(log, key, head);
+                return log.startsWith(DataKind.STEPS.prefix())
+                        ? completedFuture(List.of())
+                        : super.find(log, key, head);
             }
         });
     }
@@ -96,7 +102,8 @@ final class BrokenVariantsTest {
             }
         };
         assertFound(
-                "although the code has not changed", ChanceSteps.simulation().stores(store -> store, broken));
+                "although the code has not changed",
+                ChanceSteps.simulation().breaking(parts -> parts.decorateStores(store -> store, broken)));
     }
 
     @Test
@@ -119,11 +126,11 @@ final class BrokenVariantsTest {
 
     @Test
     void a_lost_cursor_starts_from_the_beginning() {
-        assertFound("no operator has reset the consumer", store -> new ForwardingStore(store) {
+        assertFoundAfterRestores("no operator has reset the consumer", store -> new ForwardingStore(store) {
             @Override
             public CompletableFuture<Page> feed(int worker, String entityType, String cursor, int max) {
                 return super.feed(worker, entityType, cursor, max)
-                        .exceptionallyCompose(failure -> failure instanceof CursorLost
+                        .exceptionallyCompose(failure -> Failures.cause(failure) instanceof CursorLost
                                 ? super.feed(worker, entityType, "", max)
                                 : CompletableFuture.failedFuture(failure));
             }
@@ -132,7 +139,7 @@ final class BrokenVariantsTest {
 
     @Test
     void an_import_starts_from_the_beginning() {
-        assertFound("no operator has reset the consumer", store -> new ForwardingStore(store) {
+        assertFoundAfterRestores("no operator has reset the consumer", store -> new ForwardingStore(store) {
             @Override
             public CompletableFuture<Long> head(String log) {
                 return log.contains(".imports/") ? completedFuture(0L) : super.head(log);
@@ -156,46 +163,51 @@ final class BrokenVariantsTest {
     void timers_ignore_undelivered_events() {
         assertFound(
                 "had cancelled it in time",
-                SimulationTest.shop().stores(store -> store, store -> new ForwardingStore(store) {
-                    @Override
-                    public CompletableFuture<Long> head(String log) {
-                        return log.startsWith("order/") ? completedFuture(0L) : super.head(log);
-                    }
-                }));
-    }
-
-    @Test
-    void answers_do_not_wait_for_the_roster() {
-        assertFound(OUTDATED, SimulationTest.shop().ownerships(BrokenVariantsTest::alwaysCertain));
+                SimulationTest.shop()
+                        .clients(Shop::promise)
+                        .breaking(parts -> parts.decorateStores(store -> store, store -> new ForwardingStore(store) {
+                            @Override
+                            public CompletableFuture<Long> head(String log) {
+                                return log.startsWith("order/") ? completedFuture(0L) : super.head(log);
+                            }
+                        })));
     }
 
     @Test
     void queries_do_not_wait_for_the_roster() {
         assertFound(
                 "the query .*" + OUTDATED,
-                SimulationTest.shop().clients(Shop::query).ownerships(BrokenVariantsTest::alwaysCertain));
+                SimulationTest.shop()
+                        .clients(Shop::query)
+                        .breaking(parts -> parts.decorateOwnerships(BrokenVariantsTest::alwaysCertain)));
     }
 
     @Test
     void outcomes_without_events_do_not_wait_for_the_roster() {
         assertFound(
                 "the command .*" + OUTDATED,
-                SimulationTest.shop().clients(Shop::overdraw).ownerships(BrokenVariantsTest::alwaysCertain));
+                SimulationTest.shop()
+                        .clients(Shop::overdraw)
+                        .breaking(parts -> parts.decorateOwnerships(BrokenVariantsTest::alwaysCertain)));
     }
 
     @Test
     void an_entity_is_loaded_while_its_lost_owner_is_listed() {
-        assertFound(OUTDATED, SimulationTest.shop().clients(Shop::query).ownerships(real -> new Ownership() {
-            @Override
-            public boolean isCertain() {
-                return real.isCertain();
-            }
+        assertFound(
+                OUTDATED,
+                SimulationTest.shop()
+                        .clients(Shop::query)
+                        .breaking(parts -> parts.decorateOwnerships(real -> new Ownership() {
+                            @Override
+                            public boolean isCertain() {
+                                return real.isCertain();
+                            }
 
-            @Override
-            public CompletableFuture<Void> confirm() {
-                return real.confirm();
-            }
-        }));
+                            @Override
+                            public CompletableFuture<Void> confirm() {
+                                return real.confirm();
+                            }
+                        })));
     }
 
     private static Ownership alwaysCertain(Ownership real) {
@@ -213,7 +225,15 @@ final class BrokenVariantsTest {
     }
 
     private static void assertFound(String violation, UnaryOperator<DeliveryStore> broken) {
-        assertFound(violation, SimulationTest.shop().stores(broken, broken));
+        assertFound(violation, SimulationTest.shop().breaking(parts -> parts.decorateStores(broken, broken)));
+    }
+
+    private static void assertFoundAfterRestores(String violation, UnaryOperator<DeliveryStore> broken) {
+        assertFound(
+                violation,
+                SimulationTest.shop()
+                        .breaking(Surroundings::alwaysRecover)
+                        .breaking(parts -> parts.decorateStores(broken, broken)));
     }
 
     private static void assertFound(String violation, Simulation simulation) {

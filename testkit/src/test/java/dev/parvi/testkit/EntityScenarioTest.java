@@ -193,8 +193,8 @@ final class EntityScenarioTest {
             assertThatThrownBy(() -> impure.given(added(1)))
                     .isInstanceOf(AssertionError.class)
                     .hasMessageStartingWith("replay does not produce the state after the commands\n"
-                            + "  live:     CounterState { total: 1 }\n"
-                            + "  replayed: CounterState { total: 2 }\n");
+                            + "  live:     CounterState { total: 2 }\n"
+                            + "  replayed: CounterState { total: 3 }\n");
         }
 
         @Test

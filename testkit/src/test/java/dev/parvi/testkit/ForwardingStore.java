@@ -99,4 +99,9 @@ class ForwardingStore implements DeliveryStore {
     public CompletableFuture<List<String>> consumersOf(String entityType) {
         return store.consumersOf(entityType);
     }
+
+    @Override
+    public CompletableFuture<List<String>> writersOf(String entityType) {
+        return store.writersOf(entityType);
+    }
 }

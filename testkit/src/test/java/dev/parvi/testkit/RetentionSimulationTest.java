@@ -3,14 +3,13 @@ package dev.parvi.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.outcomes.RemovalLog;
-import dev.parvi.core.outcomes.RemovedKeys;
 import dev.parvi.core.positions.DeliveryStore;
-import dev.parvi.core.positions.HandledMarks;
 import dev.parvi.entity.Origin;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.purses.Purses;
+import dev.parvi.testkit.simulation.Surroundings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -36,7 +35,7 @@ class RetentionSimulationTest {
 
     @Test
     void the_guarantees_hold_without_a_roster() {
-        Purses.simulation().withoutRoster().run(seeds() / 2);
+        Purses.simulation().breaking(Surroundings::dropRoster).run(seeds() / 2);
     }
 
     @Test
@@ -60,8 +59,8 @@ class RetentionSimulationTest {
                     .isTrue();
         assertThat(lines)
                 .as("keys with a time leave no digest")
-                .noneMatch(line ->
-                        line.contains(RemovedKeys.PREFIX + "purse/a") || line.contains(RemovedKeys.PREFIX + "purse/b"));
+                .noneMatch(line -> line.contains(DataKind.REMOVED_KEYS.prefix() + "purse/a")
+                        || line.contains(DataKind.REMOVED_KEYS.prefix() + "purse/b"));
     }
 
     @Test
@@ -75,7 +74,7 @@ class RetentionSimulationTest {
         UnaryOperator<DeliveryStore> broken = store -> new ForwardingStore(store) {
             @Override
             public CompletableFuture<List<Entry>> find(String log, String key, long head) {
-                return log.startsWith(RemovedKeys.PREFIX)
+                return log.startsWith(DataKind.REMOVED_KEYS.prefix())
                         ? super.find(log, key, head)
                                 .thenApply(found -> found.stream()
                                         .filter(digest -> !senderOf(digest).equals(start))
@@ -84,7 +83,9 @@ class RetentionSimulationTest {
             }
         };
 
-        assertThatThrownBy(() -> Purses.withUntimedKeys().stores(broken, broken).run(SEEDS))
+        assertThatThrownBy(() -> Purses.withUntimedKeys()
+                        .breaking(parts -> parts.decorateStores(broken, broken))
+                        .run(SEEDS))
                 .isInstanceOf(AssertionError.class)
                 .message()
                 .matches("(?s)seed \\d+: the key " + start + "[^\n]* twice.*");
@@ -130,12 +131,12 @@ class RetentionSimulationTest {
 
     @Test
     void a_removal_that_leaves_no_time_of_keys_is_found() {
-        assertFoundWithout(RemovalLog.PREFIX);
+        assertFoundWithout(DataKind.REMOVED_OUTCOMES.prefix());
     }
 
     @Test
     void a_removal_that_marks_no_senders_is_found() {
-        assertFoundWithout(HandledMarks.PREFIX);
+        assertFoundWithout(DataKind.HANDLED_MARKS.prefix());
     }
 
     private static void assertFoundWithout(String prefix) {
@@ -150,7 +151,9 @@ class RetentionSimulationTest {
     }
 
     private static void assertFound(String violation, UnaryOperator<DeliveryStore> broken) {
-        assertThatThrownBy(() -> Purses.simulation().stores(broken, broken).run(SEEDS))
+        assertThatThrownBy(() -> Purses.simulation()
+                        .breaking(parts -> parts.decorateStores(broken, broken))
+                        .run(SEEDS))
                 .isInstanceOf(AssertionError.class)
                 .message()
                 .matches("(?s)seed \\d+: [^\n]*" + violation + ".*");

@@ -11,6 +11,7 @@ import dev.parvi.testkit.shop.OrderSteps;
 import dev.parvi.testkit.shop.Placed;
 import dev.parvi.testkit.shop.Shop;
 import dev.parvi.testkit.shop.WalletEntity;
+import dev.parvi.testkit.simulation.Surroundings;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
@@ -56,9 +57,9 @@ class SimulationTest {
     /** Such nodes run during an upgrade from an earlier release. */
     @Test
     void the_other_guarantees_hold_without_a_roster() {
-        shop().withoutRoster().run(seeds());
-        shop().withoutRoster().clients(Shop::promise).run(seeds());
-        shop().withoutRoster().clients(Shop::compete).run(seeds() / 5);
+        shop().breaking(Surroundings::dropRoster).run(seeds());
+        shop().breaking(Surroundings::dropRoster).clients(Shop::promise).run(seeds());
+        shop().breaking(Surroundings::dropRoster).clients(Shop::compete).run(seeds() / 5);
     }
 
     @Test

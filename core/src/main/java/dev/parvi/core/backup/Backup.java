@@ -2,6 +2,7 @@ package dev.parvi.core.backup;
 
 import dev.parvi.core.copy.ContinuousCopy;
 import dev.parvi.core.copy.CopyClaim;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.ExportFile;
 import dev.parvi.core.copy.Progress;
 import dev.parvi.core.copy.RoleChanges;
@@ -12,6 +13,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.protobuf.BackupBase;
 import dev.parvi.protobuf.BackupState;
+import dev.parvi.protobuf.CopyTimes;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportCheckpoint;
 import dev.parvi.protobuf.ExportCut;
@@ -21,7 +23,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -41,7 +43,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Backup implements ContinuousCopy {
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final Logger LOG = LoggerFactory.getLogger(Backup.class);
+
+    private static final String CLAIM = "backup:";
     private static final int FILE_BYTES = 8 << 20;
     private static final long LISTING_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -74,7 +77,7 @@ public final class Backup implements ContinuousCopy {
     private final BackupSettings settings;
     private final Duration keep;
     private final Progress progress;
-    private final InstantSource clock;
+    private final CopyHost clock;
     private final BackupState.Builder state;
     private final CopyClaim claim;
     private final ByteArrayOutputStream content = new ByteArrayOutputStream();
@@ -90,13 +93,12 @@ public final class Backup implements ContinuousCopy {
     private @Nullable RuntimeException failed;
 
     /** Continues or begins a backup with this {@code keep}. */
-    public Backup(EventStore store, BackupPlace place, Duration keep, Progress progress, InstantSource clock) {
+    public Backup(EventStore store, BackupPlace place, Duration keep, Progress progress, CopyHost clock) {
         this(store, place, new BackupSettings(place.toString(), keep, true), progress, clock);
     }
 
     /** Continues the backup in this place, or begins one. Throws {@link Conflict} if it is that of another store. */
-    public Backup(
-            EventStore store, BackupPlace place, BackupSettings settings, Progress progress, InstantSource clock) {
+    public Backup(EventStore store, BackupPlace place, BackupSettings settings, Progress progress, CopyHost clock) {
         this.store = store;
         this.files = new BackupFiles(place);
         this.settings = settings;
@@ -111,24 +113,36 @@ public final class Backup implements ContinuousCopy {
         if (found.getNumber() > 0 && !continues) requireSuccessor(role);
         keep = settings.keepOf(found);
         if (keep.toMillis() < found.getKeepMillis())
-            LOG.warn("The backup in {} is shortened to the time in {}", place, BackupSettings.KEEP);
+            log().warn("The backup in {} is shortened to the time in {}", place, BackupSettings.KEEP);
         if (found.getKeepMillis() == 0 && !keep.equals(settings.keep()))
-            LOG.warn(
-                    "The backup in {} keeps {} days, as far as it reaches. Set {} to change that",
-                    place,
-                    keep.toDays(),
-                    BackupSettings.KEEP);
+            log().warn(
+                            "The backup in {} keeps {} days, as far as it reaches. Set {} to change that",
+                            place,
+                            keep.toDays(),
+                            BackupSettings.KEEP);
         isOutdated = keep.toMillis() != found.getKeepMillis();
         state.setStoreId(role.getId())
                 .setGeneration(role.getGeneration())
                 .setNumber(range.map(BackupPlace.Range::last).orElse(0L))
                 .setKeepMillis(keep.toMillis());
         if (state.getId().isEmpty()) state.setId(UUID.randomUUID().toString());
-        claim = CopyClaim.ofBackup(store, place, state.getId(), state.getCut(), clock);
+        claim = CopyClaim.of(store, CLAIM + place, state.getCut(), clock, this::replaceClaims);
         upkeep = new BackupUpkeep(files, state);
         check = new ChainCheck(place, clock);
         if (found.getNumber() < state.getNumber()) reader = repair("Its last file is empty or damaged");
         else reader = continues ? readerFrom(state.getCheckpoint()) : startAnew();
+    }
+
+    /** The same backup may have claims under other names. Earlier releases have recorded no id, and the location as it was typed. */
+    private void replaceClaims(CopyTimes.Builder copies) {
+        var own = CLAIM + files.place();
+        for (var name : List.copyOf(copies.getMillisMap().keySet()))
+            if (!name.equals(own)
+                    && name.startsWith(CLAIM)
+                    && (copies.getIdsOrDefault(name, "").equals(state.getId())
+                            || files.place().isSpelled(name.substring(CLAIM.length()))))
+                copies.removeMillis(name).removeIds(name).removeRunning(name);
+        copies.putIds(own, state.getId());
     }
 
     private void requireSuccessor(StoreRole role) {
@@ -144,7 +158,7 @@ public final class Backup implements ContinuousCopy {
     }
 
     private StoreReader readerFrom(ExportCheckpoint checkpoint) {
-        return new StoreReader(store, "", this::write, progress, clock, checkpoint);
+        return new StoreReader(store, "", this::write, progress, clock, claim, checkpoint);
     }
 
     /** Begins a base that does not follow the changes so far. */
@@ -156,7 +170,7 @@ public final class Backup implements ContinuousCopy {
     }
 
     private StoreReader repair(String damage) {
-        LOG.warn("The backup in {} cannot be restored, and copies the whole store again. {}", files.place(), damage);
+        log().warn("The backup in {} cannot be restored, and copies the whole store again. {}", files.place(), damage);
         state.setRepairedFrom(state.getNumber() + 1);
         return startAnew();
     }
@@ -208,10 +222,10 @@ public final class Backup implements ContinuousCopy {
         }
     }
 
-    private static void repeatBriefly(BooleanSupplier step) {
-        var begunNanos = System.nanoTime();
+    private void repeatBriefly(BooleanSupplier step) {
+        var begunNanos = clock.nanos();
         for (var steps = 1; step.getAsBoolean(); steps++)
-            if (steps >= UPKEEP_STEPS_MIN && System.nanoTime() - begunNanos > UPKEEP_NANOS) return;
+            if (steps >= UPKEEP_STEPS_MIN && clock.nanos() - begunNanos > UPKEEP_NANOS) return;
     }
 
     /** The disk may be full, so expired files cannot wait for a file that records their end. */
@@ -242,11 +256,13 @@ public final class Backup implements ContinuousCopy {
 
     private Optional<Instant> copy() {
         try {
-            var begunNanos = System.nanoTime();
-            while (reader.isListing() && System.nanoTime() - begunNanos < LISTING_NANOS) reader.listPage();
-            return claim.onAdvanced(reader.isListing() && isCopyingBase() ? Optional.empty() : Optional.of(cut()));
+            var begunNanos = clock.nanos();
+            while (reader.isListing() && clock.nanos() - begunNanos < LISTING_NANOS) reader.listPage();
+            var cut = reader.isListing() && isCopyingBase() ? Optional.<Instant>empty() : Optional.of(cut());
+            claim.renew();
+            return cut;
         } catch (LostCursor lost) {
-            LOG.warn("The backup in {} copies the whole store again, because {}", files.place(), lost.reason());
+            log().warn("The backup in {} copies the whole store again, because {}", files.place(), lost.reason());
             reader.close();
             reader = startAnew();
             return Optional.empty();
@@ -269,6 +285,7 @@ public final class Backup implements ContinuousCopy {
             if (endsBase) base().setLast(state.getNumber() + 1).setTimeMillis(now());
             finish(cut);
         }
+        reader.onStored(cut);
         if (base().getLast() > 0 && needsBase()) {
             state.addBasesBuilder().setFirst(state.getNumber() + 1).setContinues(true);
             reader.listAgain();
@@ -337,6 +354,12 @@ public final class Backup implements ContinuousCopy {
 
     @Override
     public void close() {
+        claim.close();
         reader.close();
+    }
+
+    /** It is not a constant, because SLF4J would greet each user of the simulation who has no logging. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(Backup.class);
     }
 }

@@ -1,8 +1,8 @@
 package dev.parvi.core.backup;
 
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.ExportFile;
 import dev.parvi.core.copy.TransferFailure;
-import dev.parvi.core.copy.WorkerPool;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.BackupState;
 import dev.parvi.protobuf.ExportBlock;
@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -30,16 +29,22 @@ import org.slf4j.LoggerFactory;
 
 /** The files of a backup, whether merged or not. Throws {@link TransferFailure} if one is missing or damaged. Thread-safe. */
 final class BackupFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(BackupFiles.class);
+
     private static final int READ_AHEAD = 4;
 
     private final BackupPlace place;
+    private final CopyHost host;
     private final MergedFiles merged;
 
     /** The two groups that were read last: reading ahead passes from one to the next. */
     private final Map<Long, Map<Long, byte[]>> groups = new LinkedHashMap<>();
 
     BackupFiles(BackupPlace place) {
+        this(place, CopyHost.SYSTEM);
+    }
+
+    BackupFiles(BackupPlace place, CopyHost host) {
+        this.host = host;
         this.place = place;
         this.merged = new MergedFiles(place.merged());
     }
@@ -188,10 +193,10 @@ final class BackupFiles {
     long firstIntact(BackupState state) {
         var first = state.getBases(0).getFirst();
         if (state.getRepairedFrom() <= first) return first;
-        LOG.warn(
-                "The backup in {} has lost a file before {}. The moments before that one are not verified",
-                place,
-                BackupPlace.nameOf(state.getRepairedFrom()));
+        log().warn(
+                        "The backup in {} has lost a file before {}. The moments before that one are not verified",
+                        place,
+                        BackupPlace.nameOf(state.getRepairedFrom()));
         return state.getRepairedFrom();
     }
 
@@ -205,7 +210,7 @@ final class BackupFiles {
 
     /** Passes the files to the consumer in order, and reads some ahead. */
     void forEach(LongStream numbers, Consumer<List<ExportBlock>> onFile) {
-        var threads = Executors.newFixedThreadPool(READ_AHEAD, WorkerPool.daemons("parvi-backup-read"));
+        var threads = host.threads("parvi-backup-read", READ_AHEAD);
         try {
             var ahead = new ArrayDeque<CompletableFuture<List<ExportBlock>>>();
             for (var each = numbers.iterator(); each.hasNext() || !ahead.isEmpty(); ) {
@@ -272,5 +277,9 @@ final class BackupFiles {
 
     interface Access<T> {
         T run() throws IOException;
+    }
+
+    private static Logger log() {
+        return LoggerFactory.getLogger(BackupFiles.class);
     }
 }

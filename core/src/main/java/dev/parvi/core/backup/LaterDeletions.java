@@ -10,11 +10,13 @@ import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportedEvents;
 import dev.parvi.protobuf.StoreRole;
@@ -35,6 +37,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,9 +78,10 @@ public final class LaterDeletions {
      *
      * @param event the tombstone, or the last event of the erasing command
      * @param before the state on which it was decided; null if that is not known
+     * @param principal that of the command; empty if the erased data does not reveal it
      * @param senders the entities whose events have led to commands for this one since the cut
      */
-    public record Deletion(Logs.Entry event, @Nullable Message before, Set<String> senders) {}
+    public record Deletion(Logs.Entry event, @Nullable Message before, String principal, Set<String> senders) {}
 
     /** Returns the id of the restored store. */
     public String storeId() {
@@ -130,8 +134,12 @@ public final class LaterDeletions {
                     entity,
                     ofEntity.stream()
                             .map(event -> replay == null
-                                    ? new Deletion(event, null, Set.of())
-                                    : new Deletion(event, replay.before.get(event.shownRevision()), replay.senders))
+                                    ? new Deletion(event, null, event.event().getPrincipal(), Set.of())
+                                    : new Deletion(
+                                            event,
+                                            replay.before.get(event.shownRevision()),
+                                            replay.principalOf(event.event()),
+                                            replay.senders))
                             .toList());
         });
         return all;
@@ -219,6 +227,7 @@ public final class LaterDeletions {
         private final Entity<?, ?> code;
         private final String entity;
         private final Set<String> senders = new HashSet<>();
+        private final Set<String> principals = new HashSet<>();
 
         /** By the shown revision of each deletion. */
         private final Map<Long, Message> before = new HashMap<>();
@@ -240,6 +249,15 @@ public final class LaterDeletions {
                 Origin.of(event.event().getOutcome()).event().ifPresent(cause -> senders.add(cause.entity()));
                 history.add(event);
             }
+        }
+
+        /** An erasing command has only a digest of its principal, who is usually the entity's id or has sent an earlier command. */
+        String principalOf(EventRecord event) {
+            if (!OutcomeRecords.lacksPrincipal(event)) return event.getPrincipal();
+            return Stream.concat(Stream.of(EntityName.parse(entity).id()), principals.stream())
+                    .filter(principal -> OutcomeRecords.belongsTo(event.getOutcome(), principal))
+                    .findAny()
+                    .orElse("");
         }
 
         private void addRestored(History history, long last) {
@@ -267,6 +285,7 @@ public final class LaterDeletions {
 
             /** A purge may have removed events before the backup read them. The state is then unknown until the next checkpoint. */
             void add(Logs.Entry event) {
+                principals.add(event.event().getPrincipal());
                 var isNext = event.revision() == pipeline.revision() + 1;
                 if (event.revision() <= pipeline.revision() || pipeline.isDeleted()) return;
                 if (isNext && isDeletion(event)) before.putIfAbsent(event.shownRevision(), state);

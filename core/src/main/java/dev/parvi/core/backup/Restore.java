@@ -1,6 +1,7 @@
 package dev.parvi.core.backup;
 
 import dev.parvi.core.copy.CopiedLogs;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Progress;
 import dev.parvi.core.copy.RoleChanges;
 import dev.parvi.core.copy.StoreRetries;
@@ -16,7 +17,6 @@ import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.StoreRole;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,15 +30,16 @@ public final class Restore {
     private final EventStore target;
     private final BackupFiles files;
     private final Progress progress;
-    private final InstantSource clock;
+    private final CopyHost clock;
     private StoredRole role;
-    private long savedNanos = System.nanoTime();
+    private long savedNanos;
 
-    public Restore(EventStore target, BackupPlace place, Progress progress, InstantSource clock) {
+    public Restore(EventStore target, BackupPlace place, Progress progress, CopyHost clock) {
         this.target = target;
-        this.files = new BackupFiles(place);
+        this.files = new BackupFiles(place, clock);
         this.progress = progress;
         this.clock = clock;
+        this.savedNanos = clock.nanos();
         this.role = RoleChanges.read(target);
     }
 
@@ -86,7 +87,7 @@ public final class Restore {
         var range = files.requireRange();
         var cut = choose(time, range);
         StoredIndexes.invalidate(target);
-        try (var writer = new StoreWriter(target, "", true)) {
+        try (var writer = new StoreWriter(target, "", true, clock)) {
             if (!role.role().getRestoredCut()) restore(cut, writer);
             var later = new LaterDeletions(target, files, role.role());
             var deleted = new ArrayList<String>();
@@ -175,7 +176,7 @@ public final class Restore {
     }
 
     private boolean isSaveDue() {
-        return System.nanoTime() - savedNanos > SAVE_EVERY_NANOS;
+        return clock.nanos() - savedNanos > SAVE_EVERY_NANOS;
     }
 
     private void save(StoreWriter writer, StoreRole.Builder next) {
@@ -185,6 +186,6 @@ public final class Restore {
 
     private void save(StoreRole.Builder next) {
         role = RoleChanges.store(target, role, next);
-        savedNanos = System.nanoTime();
+        savedNanos = clock.nanos();
     }
 }

@@ -1,71 +1,144 @@
 package dev.parvi.core.copy;
 
-import dev.parvi.core.backup.BackupPlace;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.removal.Copies;
 import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.CopyTimes;
+import dev.parvi.protobuf.CopyTimesOrBuilder;
 import dev.parvi.protobuf.ExportCut;
-import dev.parvi.protobuf.schema.EventSchemas;
+import dev.parvi.protobuf.RunningCopy;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Reports to a store how far one of its {@link Copies} is. A store without types that have retention gets only the first report. Not thread-safe. */
-public final class CopyClaim {
-    private static final Duration EVERY = Duration.ofSeconds(10);
-    private static final String BACKUP = "backup:";
+/**
+ * The entry of one copy among the {@link Copies} of its store. While the copy takes cuts, it holds back removals of what they lack. A backup or
+ * standby also leaves the time of its last cut, for removals by age. Thread-safe.
+ */
+public final class CopyClaim implements AutoCloseable {
+    private static final Duration REPORTED_EVERY = Duration.ofSeconds(5);
 
-    private final EventStore source;
+    /** A copy that was killed delays purges this long. */
+    private static final Duration LEASE = Duration.ofMinutes(2);
+
+    private static final Duration RELEASE_MAX = Duration.ofSeconds(2);
+
+    private final Logs logs;
     private final String name;
-    private final InstantSource clock;
-    private UnaryOperator<CopyTimes.Builder> identify = UnaryOperator.identity();
-    private Instant reached;
-    private Instant reportedAt = Instant.EPOCH;
+    private final CopyHost host;
+    private final Consumer<CopyTimes.Builder> identify;
 
-    /** @param last the last cut of the copy; an empty one if it has none yet */
-    CopyClaim(EventStore source, String name, ExportCut last, InstantSource clock) {
-        this.source = source;
+    /** A time before which the copy has all acknowledged commands. Null for an export. */
+    private @Nullable Instant reached;
+
+    /** The revision of the log that has added the running copy; 0 before its first cut. */
+    private long since;
+
+    private long known;
+    private long seen;
+    private long reportNanos;
+
+    private CopyClaim(EventStore source, String name, CopyHost host, Consumer<CopyTimes.Builder> identify) {
+        this.logs = new StoreAdapter(source);
         this.name = name;
-        this.clock = clock;
-        this.reached = last.getEarliestMillis() == 0 ? clock.instant() : Instant.ofEpochMilli(last.getEarliestMillis());
+        this.host = host;
+        this.identify = identify;
+        this.reportNanos = host.nanos();
     }
 
-    /** Returns a claim that replaces those which the same backup has under other names. */
-    public static CopyClaim ofBackup(
-            EventStore source, BackupPlace place, String id, ExportCut last, InstantSource clock) {
-        var claim = new CopyClaim(source, BACKUP + place, last, clock);
-        claim.identify = copies -> {
-            for (var other : List.copyOf(copies.getMillisMap().keySet()))
-                if (!other.equals(claim.name) && isSame(other, copies, place, id))
-                    copies.removeMillis(other).removeIds(other);
-            return copies.putIds(claim.name, id);
-        };
+    static CopyClaim ofExport(EventStore source, CopyHost host) {
+        return new CopyClaim(source, "export:" + UUID.randomUUID(), host, copies -> {});
+    }
+
+    /**
+     * @param last the last cut of the copy; an empty one if it has none yet
+     * @param identify changes the other entries with each report
+     */
+    public static CopyClaim of(
+            EventStore source, String name, ExportCut last, CopyHost host, Consumer<CopyTimes.Builder> identify) {
+        var claim = new CopyClaim(source, name, host, identify);
+        claim.reached = last.getEarliestMillis() == 0 ? host.instant() : Instant.ofEpochMilli(last.getEarliestMillis());
         return claim;
     }
 
-    /** Earlier releases have recorded no id, and the location as it was typed. */
-    private static boolean isSame(String name, CopyTimes.Builder copies, BackupPlace place, String id) {
-        return name.startsWith(BACKUP)
-                && (copies.getIdsOrDefault(name, "").equals(id) || place.isSpelled(name.substring(BACKUP.length())));
+    /**
+     * A round of a cut.
+     *
+     * @param since identifies the claim at its beginning; 0 if there is none
+     * @param known a revision of the log that was stored by then
+     */
+    record Round(long since, long known) {}
+
+    /** Claims the store, unless that is done. An export goes on without a claim if it may only read. */
+    synchronized Round begin() {
+        if (since == 0 && reached != null) StoreRetries.get(() -> report(true));
+        else if (since == 0) StoreRetries.get(() -> report(true).exceptionally(refused -> null));
+        return new Round(since, known);
     }
 
-    /** Takes the result of {@link ContinuousCopy#advance}, and returns it. */
-    public Optional<Instant> onAdvanced(Optional<Instant> cut) {
-        reached = cut.orElse(reached);
-        var now = clock.instant();
-        if (Duration.between(reportedAt, now).abs().compareTo(EVERY) < 0) return cut;
-        var isFirst = reportedAt.equals(Instant.EPOCH);
-        reportedAt = now;
-        if (isFirst
-                || StoreRetries.catalog(source).getSchemas().getSchemasList().stream()
-                        .anyMatch(EventSchemas::isOfState))
-            StoreRetries.get(() -> Copies.change(
-                    new StoreAdapter(source),
-                    copies -> identify.apply(copies).putMillis(name, reached.toEpochMilli())));
-        return cut;
+    /** Returns whether nothing was removed that the round needs. */
+    synchronized boolean wasHeld(Round round) {
+        var copies = StoreRetries.get(() -> Copies.read(logs));
+        known = copies.revision();
+        if (!isOwn(copies.stored())) since = 0;
+        return since != 0 && since == round.since;
+    }
+
+    private boolean isOwn(CopyTimesOrBuilder copies) {
+        return copies.containsRunning(name) && copies.getRunningOrThrow(name).getSince() == since;
+    }
+
+    /** Takes a cut that the copy has stored. */
+    synchronized void onCut(Round round, ExportCut cut) {
+        seen = round.known;
+        if (reached != null) reached = Instant.ofEpochMilli(cut.getEarliestMillis());
+    }
+
+    /** Reports to the store if that is due. Call it often. */
+    public synchronized void renew() {
+        if (host.nanos() - reportNanos >= 0 && (since != 0 || reached != null))
+            StoreRetries.get(() -> report(since != 0));
+    }
+
+    /** The caller waits for the result, so the function may use the fields. */
+    private CompletableFuture<Void> report(boolean isRunning) {
+        reportNanos = host.nanos() + REPORTED_EVERY.toNanos();
+        var until = host.millis() + LEASE.toMillis();
+        return Copies.change(logs, (copies, revision) -> {
+                    identify.accept(copies);
+                    if (reached != null) copies.putMillis(name, reached.toEpochMilli());
+                    if (isRunning)
+                        copies.putRunning(
+                                name,
+                                RunningCopy.newBuilder()
+                                        .setSince(isOwn(copies) ? since : revision)
+                                        .setSeen(seen)
+                                        .setUntilMillis(until)
+                                        .build());
+                })
+                .thenAccept(copies -> {
+                    known = copies.revision();
+                    if (isRunning)
+                        since = copies.stored().getRunningOrThrow(name).getSince();
+                });
+    }
+
+    /** Lets purges go on at once. If the store does not answer, they do after the lease. */
+    @Override
+    public synchronized void close() {
+        if (since == 0) return;
+        Futures.done()
+                .thenCompose(begun -> Copies.change(logs, (copies, revision) -> {
+                    if (isOwn(copies)) copies.removeRunning(name);
+                }))
+                .orTimeout(RELEASE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((released, failure) -> released)
+                .join();
     }
 }

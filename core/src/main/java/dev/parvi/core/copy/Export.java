@@ -14,8 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.UUID;
 
 /** Writes a store to a file as it was at one moment, with the timers and the progress of its consumers, while nodes keep running. */
@@ -23,11 +21,15 @@ public final class Export {
     private final EventStore store;
     private final String prefix;
     private final Progress progress;
+    private final CopyHost host;
 
-    /**
-     * @param prefix the start of the wanted ids; empty for all
-     */
     public Export(EventStore store, String prefix, Progress progress) {
+        this(store, prefix, progress, CopyHost.SYSTEM);
+    }
+
+    /** @param prefix the start of the wanted ids; empty for all */
+    public Export(EventStore store, String prefix, Progress progress, CopyHost host) {
+        this.host = host;
         this.store = store;
         this.prefix = prefix;
         this.progress = progress;
@@ -81,7 +83,7 @@ public final class Export {
             var header = StoreRetries.catalog(store).toBuilder()
                     .setId(UUID.randomUUID().toString())
                     .setPrefix(prefix)
-                    .setTimeMillis(Instant.now().toEpochMilli());
+                    .setTimeMillis(host.millis());
             out.write(ExportBlock.newBuilder().setHeader(header).build());
             return run(out, StoreReader.start(store, prefix));
         } catch (UncheckedIOException failure) {
@@ -90,7 +92,8 @@ public final class Export {
     }
 
     private Totals run(ExportFile.Writer out, ExportCheckpoint from) {
-        try (var reader = new StoreReader(store, prefix, out::write, progress, InstantSource.system(), from)) {
+        try (var claim = CopyClaim.ofExport(store, host);
+                var reader = new StoreReader(store, prefix, out::write, progress, host, claim, from)) {
             while (true) {
                 out.write(ExportBlock.newBuilder()
                         .setCheckpoint(reader.checkpoint())

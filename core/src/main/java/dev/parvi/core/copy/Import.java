@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.InstantSource;
 
 /**
  * Stores the content of an export in another store. If the target has no entities with the prefix, its consumers continue where those of the source
@@ -25,11 +24,15 @@ public final class Import {
     private final EventStore target;
     private final String prefix;
     private final Progress progress;
+    private final CopyHost host;
 
-    /**
-     * @param prefix the start of the wanted ids; empty for all in the file
-     */
     public Import(EventStore target, String prefix, Progress progress) {
+        this(target, prefix, progress, CopyHost.SYSTEM);
+    }
+
+    /** @param prefix the start of the wanted ids; empty for all in the file */
+    public Import(EventStore target, String prefix, Progress progress, CopyHost host) {
+        this.host = host;
         this.target = target;
         this.prefix = prefix;
         this.progress = progress;
@@ -61,7 +64,7 @@ public final class Import {
             var role = begin(name, header, wanted);
             // Before and after, because this process may be killed, and nodes may build indexes during the import.
             StoredIndexes.invalidate(target);
-            try (var writer = new StoreWriter(target, prefix.isEmpty() ? wanted : prefix, !role.isPrimary())) {
+            try (var writer = new StoreWriter(target, prefix.isEmpty() ? wanted : prefix, !role.isPrimary(), host)) {
                 if (!ExportFile.hasCut(header)) writer.expectFirstFormat();
                 StoredCatalog.add(target, header);
                 var cut = storeAll(name, in, size, writer);
@@ -115,7 +118,7 @@ public final class Import {
     private void finish(StoredRole role, ExportCut cut, String wanted) {
         if (!role.isPrimary() && cut.getHasProgress()) StoreWriter.releaseConsumers(target, cut.getCatalog(), wanted);
         var primary = RoleChanges.primary(role.role(), cut)
-                .setGeneration(RoleChanges.nextGeneration(role.role(), cut, InstantSource.system()))
+                .setGeneration(RoleChanges.nextGeneration(role.role(), cut, host))
                 .setLostSinceMillis(cut.getEarliestMillis());
         RoleChanges.store(target, role, primary);
     }

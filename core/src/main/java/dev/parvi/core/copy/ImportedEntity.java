@@ -1,6 +1,7 @@
 package dev.parvi.core.copy;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.OutcomeLog;
 import dev.parvi.entity.CommandPipeline;
@@ -66,7 +67,7 @@ public final class ImportedEntity {
     /** Stores events from the change feed. Only a removal may leave a gap before them. Returns what the target has not had. */
     Totals storeChanges(ExportedEvents run) {
         readHead(run.toBuilder().setContinues(true).build());
-        if (run.getFirst() > head + 1 && !entity.startsWith(CopiedLogs.OWN)) {
+        if (run.getFirst() > head + 1 && DataKind.isEntity(entity)) {
             var first = StoredEvents.record(
                     new StoredEvent(entity, run.getFirst(), "", run.getEvents(0).getRecord()));
             if (!first.getType().isEmpty() && !OwnEvents.needsNoPast(first))
@@ -90,7 +91,7 @@ public final class ImportedEntity {
 
     /** Returns the last event of an entity in the block, or an empty one. */
     public static EventRecord lastOf(ExportedEvents block) {
-        if (block.getEventsCount() == 0 || block.getEntity().startsWith(CopiedLogs.OWN))
+        if (block.getEventsCount() == 0 || !DataKind.isEntity(block.getEntity()))
             return EventRecord.getDefaultInstance();
         var last = block.getEvents(block.getEventsCount() - 1).getRecord();
         return StoredEvents.record(new StoredEvent(block.getEntity(), 0, "", last));
@@ -128,7 +129,8 @@ public final class ImportedEntity {
     }
 
     private static ByteString withoutIntent(StoredEvent event) {
-        if (!event.entity().startsWith(OutcomeLog.PREFIX) || event.record().isEmpty()) return event.record();
+        if (DataKind.of(event.entity()).restore() != DataKind.Restore.WITHOUT_INTENTS
+                || event.record().isEmpty()) return event.record();
         var entry = new Logs.Entry(event.entity(), event.revision(), StoredEvents.require(event));
         return StoredEvents.toRecord(OutcomeLog.withoutIntent(entry)).bytes();
     }

@@ -48,9 +48,11 @@ final class ProgressReader {
     private final EventStore store;
     private final StoreAdapter logs;
     private final Consumer<ExportBlock> out;
+    private final CopyHost host;
     private final Map<String, Source> sources = new HashMap<>();
 
-    ProgressReader(EventStore store, Consumer<ExportBlock> out) {
+    ProgressReader(EventStore store, Consumer<ExportBlock> out, CopyHost host) {
+        this.host = host;
         this.store = store;
         this.logs = new StoreAdapter(store);
         this.out = out;
@@ -217,9 +219,9 @@ final class ProgressReader {
 
             /** Continues for a time, and writes the position if it reaches the end of the feed. Returns whether it has. */
             boolean writeIfComplete() {
-                var endNanos = System.nanoTime() + SCAN_NANOS * Math.min(++cuts, SCAN_FACTOR_MAX);
+                var endNanos = host.nanos() + SCAN_NANOS * Math.min(++cuts, SCAN_FACTOR_MAX);
                 while (!isAtStart && position.getStopped().isEmpty() && readPage())
-                    if (!isRequired && System.nanoTime() - endNanos > 0) return false;
+                    if (!isRequired && host.nanos() - endNanos > 0) return false;
                 write();
                 isRequired = false;
                 return true;

@@ -1,5 +1,6 @@
 package dev.parvi.core.copy;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.store.RestoredFeed;
@@ -90,7 +91,7 @@ final class ProgressWriter {
 
     /** Adds events that follow the positions so far. */
     void onChanged(ExportedEvents run) {
-        if (pending.isEmpty() || run.getEntity().startsWith(CopiedLogs.OWN)) return;
+        if (pending.isEmpty() || !DataKind.isEntity(run.getEntity())) return;
         var type = EntityName.parse(run.getEntity()).type();
         var slice = logs.sliceOf(run.getEntity());
         for (var worker : pending.values())

@@ -8,7 +8,6 @@ import dev.parvi.protobuf.ExportCut;
 import dev.parvi.protobuf.StoreRole;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +20,9 @@ public final class Promotion {
 
     private final EventStore store;
     private final Progress progress;
-    private final InstantSource clock;
+    private final CopyHost clock;
 
-    public Promotion(EventStore store, Progress progress, InstantSource clock) {
+    public Promotion(EventStore store, Progress progress, CopyHost clock) {
         this.store = store;
         this.progress = progress;
         this.clock = clock;
@@ -45,7 +44,7 @@ public final class Promotion {
             if (!known.isStandby()) {
                 // Nodes that start as soon as the seal is gone must not continue the generation of its successor.
                 if (!Seal.successorOf(store).isEmpty()) force();
-                Seal.remove(store);
+                Seal.remove(store, clock);
                 return;
             }
             if (!known.role().hasCut())
@@ -55,7 +54,7 @@ public final class Promotion {
                     known.role().toBuilder().setKind(StoreRole.Kind.PROMOTING).build();
             if (StoreRetries.get(() -> known.replace(store, promoting)).isPresent()) break;
         }
-        Seal.removeCopier(store);
+        Seal.removeCopier(store, clock);
     }
 
     /**
@@ -86,7 +85,7 @@ public final class Promotion {
             throw new TransferFailure("The source is not the store that the standby has followed");
         var mark =
                 " (" + own.getId().substring(RoleChanges.familyOf(own.getId()).length()) + ")";
-        var successor = Seal.apply(source, url + mark);
+        var successor = Seal.apply(source, url + mark, clock);
         if (!successor.endsWith(mark) && !successor.equals(Seal.UNNAMED))
             throw new ContinuousCopy.Conflict("Another standby has taken the place of the primary: " + successor
                     + ". If that one is lost too, use --force --from \"\"");
@@ -96,10 +95,10 @@ public final class Promotion {
     private void catchUp(Standby standby) {
         try {
             for (var round = 1; ; round++) {
-                var begunNanos = System.nanoTime();
+                var begunNanos = clock.nanos();
                 standby.repeatPositions();
                 standby.advance();
-                var spent = Duration.ofNanos(System.nanoTime() - begunNanos);
+                var spent = Duration.ofNanos(clock.nanos() - begunNanos);
                 if (spent.compareTo(round < ROUNDS_MAX ? DeliveryStore.FEED_DELAY_MAX : ROUND_MAX) < 0) return;
                 if (round == ROUNDS_MAX)
                     throw new TransferFailure("The primary is not sealed, because the last step would take about "
@@ -119,7 +118,7 @@ public final class Promotion {
     public Optional<Instant> force() {
         var known = RoleChanges.read(store);
         var cut = known.isStandby() ? known.role().getCut() : ExportCut.getDefaultInstance();
-        try (var writer = new StoreWriter(store, "", true)) {
+        try (var writer = new StoreWriter(store, "", true, clock)) {
             Standby.apply(store, known.role(), writer, true);
         }
         var primary = RoleChanges.primary(known.role(), cut)

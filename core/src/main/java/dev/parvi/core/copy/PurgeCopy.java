@@ -1,5 +1,6 @@
 package dev.parvi.core.copy;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.persistence.EntityListing.EntityExtent;
@@ -18,11 +19,14 @@ final class PurgeCopy {
 
     private final EventStore source;
     private final EventStore target;
+    private final CopyHost host;
     private String cursor = "";
     private long passes;
-    private long nextPassNanos = System.nanoTime();
+    private long nextPassNanos;
 
-    PurgeCopy(EventStore source, EventStore target) {
+    PurgeCopy(EventStore source, EventStore target, CopyHost host) {
+        this.host = host;
+        this.nextPassNanos = host.nanos();
         this.source = source;
         this.target = target;
     }
@@ -30,8 +34,8 @@ final class PurgeCopy {
     /** Returns the next logs with removed events. Call it before a cut, which then has the outcomes that their purges have kept. */
     List<EntityExtent> next() {
         if (cursor.isEmpty()) {
-            if (System.nanoTime() - nextPassNanos < 0) return List.of();
-            nextPassNanos = System.nanoTime() + PASS_NANOS_MIN;
+            if (host.nanos() - nextPassNanos < 0) return List.of();
+            nextPassNanos = host.nanos() + PASS_NANOS_MIN;
             passes++;
         }
         var page = StoreRetries.get(() -> source.entities("", cursor, PAGE));
@@ -47,7 +51,7 @@ final class PurgeCopy {
             var id = extent.entity();
             // An earlier process may have ended within a removal, which the target already shows.
             if (passes > 1 && StoreRetries.event(target, id, extent.deleted()).isEmpty()) continue;
-            var isPurged = id.startsWith(CopiedLogs.OWN)
+            var isPurged = !DataKind.isEntity(id)
                     || StoreRetries.event(target, id, extent.deleted() + 1)
                             .filter(last -> OwnEvents.needsNoPast(StoredEvents.record(last)))
                             .isPresent();

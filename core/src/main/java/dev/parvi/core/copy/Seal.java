@@ -24,31 +24,30 @@ public final class Seal {
     }
 
     /** Seals the store, unless it is sealed. Returns its successor when no node can acknowledge anything in it any more. */
-    public static String apply(EventStore store, String successor) {
-        var before = removeAll(store, roster -> roster.successor().isEmpty(), successor);
-        awaitLeases();
+    public static String apply(EventStore store, String successor, CopyHost host) {
+        var before = removeAll(store, roster -> roster.successor().isEmpty(), successor, host);
+        awaitLeases(host);
         return before.successor().isEmpty() ? successor : before.successor();
     }
 
     /** Opens a sealed store for nodes again. */
-    static void remove(EventStore store) {
-        removeAll(store, roster -> !roster.successor().isEmpty(), "");
+    static void remove(EventStore store, CopyHost host) {
+        removeAll(store, roster -> !roster.successor().isEmpty(), "", host);
     }
 
     /** Stops the process that copies into the store, even if it is frozen. Nodes are not affected. */
-    static void removeCopier(EventStore store) {
+    static void removeCopier(EventStore store, CopyHost host) {
         Predicate<Roster> hasCopier =
                 roster -> !roster.ids().isEmpty() && roster.list().getCluster().isEmpty();
-        if (hasCopier.test(removeAll(store, hasCopier, ""))) awaitLeases();
+        if (hasCopier.test(removeAll(store, hasCopier, "", host))) awaitLeases(host);
     }
 
     /** Returns the roster that was replaced, or needed no change. */
-    private static Roster removeAll(EventStore store, Predicate<Roster> isNeeded, String successor) {
+    private static Roster removeAll(EventStore store, Predicate<Roster> isNeeded, String successor, CopyHost host) {
         while (true) {
             var roster = roster(store);
             if (!isNeeded.test(roster)
-                    || StoreRetries.get(
-                            () -> roster.removeAll(new StoreAdapter(store), successor, System.currentTimeMillis())))
+                    || StoreRetries.get(() -> roster.removeAll(new StoreAdapter(store), successor, host.millis())))
                 return roster;
         }
     }
@@ -57,9 +56,9 @@ public final class Seal {
         return StoreRetries.get(() -> Roster.NONE.refresh(new StoreAdapter(store)));
     }
 
-    private static void awaitLeases() {
+    private static void awaitLeases(CopyHost host) {
         try {
-            Thread.sleep(Roster.LEASE_MAX.toMillis());
+            host.sleep(Roster.LEASE_MAX);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new TransferFailure("It was interrupted", interrupted);

@@ -1,6 +1,7 @@
 package dev.parvi.core.copy;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * reach the cut without its primary. Not thread-safe.
  */
 final class Spool {
-    static final String LOG = ".following";
+    private static final String LOG = DataKind.SPOOL.prefix();
 
     private static final int PART_BYTES = 256 << 10;
 

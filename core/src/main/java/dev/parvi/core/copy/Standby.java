@@ -9,7 +9,6 @@ import dev.parvi.protobuf.ExportCut;
 import dev.parvi.protobuf.StoreRole;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -31,20 +30,21 @@ public final class Standby implements ContinuousCopy {
     private CompletableFuture<Void> feedAdvanced = CompletableFuture.completedFuture(null);
 
     /** Continues to follow. Throws {@link TransferFailure} if the target is not a standby of this source. */
-    public Standby(EventStore source, EventStore target, Progress progress, InstantSource clock) {
+    public Standby(EventStore source, EventStore target, Progress progress, CopyHost clock) {
         this.target = target;
         this.role = RoleChanges.read(target);
         requireStandbyOf(RoleChanges.ofSource(source), role);
-        this.writer = new StoreWriter(target, "", true);
-        this.reader = new StoreReader(
-                source, "", this::write, progress, clock, role.role().getCheckpoint());
-        this.purges = new PurgeCopy(source, target);
+        this.writer = new StoreWriter(target, "", true, clock);
+        this.purges = new PurgeCopy(source, target, clock);
         var id = role.role().getId();
-        this.claim = new CopyClaim(
+        this.claim = CopyClaim.of(
                 source,
                 "standby:" + id.substring(RoleChanges.familyOf(id).length()),
                 role.role().getCut(),
-                clock);
+                clock,
+                copies -> {});
+        this.reader = new StoreReader(
+                source, "", this::write, progress, clock, claim, role.role().getCheckpoint());
     }
 
     /**
@@ -104,14 +104,16 @@ public final class Standby implements ContinuousCopy {
             reader.listPage();
             writer.drain();
             role = RoleChanges.store(target, role, role.role().toBuilder().setCheckpoint(reader.checkpoint()));
-            return claim.onAdvanced(Optional.empty());
+            claim.renew();
+            return Optional.empty();
         }
         var purged = purges.next();
         var cut = copyCut(false);
         purges.repeat(purged);
         // Cassandra's feed moves only while it is read, and positions refer to it.
         if (feedAdvanced.isDone()) feedAdvanced = target.awaitFeed();
-        return claim.onAdvanced(Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis())));
+        claim.renew();
+        return Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis()));
     }
 
     /** Makes the next cut contain all positions. */
@@ -134,6 +136,7 @@ public final class Standby implements ContinuousCopy {
         var reached =
                 role.role().toBuilder().setCut(cut.toBuilder().clearCatalog()).setCheckpoint(reader.checkpoint());
         role = RoleChanges.store(target, role, next.finish(reached));
+        reader.onStored(cut);
         apply(target, role.role(), writer, isExact);
         return cut;
     }
@@ -162,6 +165,7 @@ public final class Standby implements ContinuousCopy {
 
     @Override
     public void close() {
+        claim.close();
         reader.close();
         writer.close();
     }

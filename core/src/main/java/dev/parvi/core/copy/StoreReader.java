@@ -1,5 +1,6 @@
 package dev.parvi.core.copy;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.FeedPage;
@@ -12,7 +13,6 @@ import dev.parvi.protobuf.ExportCut;
 import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.ExportedEvent;
 import dev.parvi.protobuf.ExportedEvents;
-import java.time.InstantSource;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +29,10 @@ public final class StoreReader implements AutoCloseable {
     private final String prefix;
     private final Consumer<ExportBlock> out;
     private final Tally tally;
-    private final InstantSource clock;
-    private final WorkerPool workers = new WorkerPool("parvi-copy");
+    private final CopyHost clock;
+    private final CopyClaim claim;
+    private final WorkerPool workers;
+    private CopyClaim.Round round = new CopyClaim.Round(0, 0);
     private ProgressReader progress;
     private ChangeBlocks changes;
     private @Nullable ExportHeader catalog;
@@ -46,16 +48,22 @@ public final class StoreReader implements AutoCloseable {
             String prefix,
             Consumer<ExportBlock> out,
             Progress progress,
-            InstantSource clock,
+            CopyHost clock,
+            CopyClaim claim,
             ExportCheckpoint from) {
         this.store = store;
         this.prefix = prefix;
-        this.out = out;
+        this.out = block -> {
+            out.accept(block);
+            claim.renew();
+        };
+        this.claim = claim;
+        this.workers = new WorkerPool("parvi-copy", clock);
         this.tally = new Tally(progress, Totals.of(from.getTotals()));
         this.clock = clock;
         this.checkpoint = from;
-        this.progress = new ProgressReader(store, out);
-        this.changes = new ChangeBlocks(store, out);
+        this.progress = new ProgressReader(store, this.out, clock);
+        this.changes = new ChangeBlocks(store, this.out);
     }
 
     /** Returns the checkpoint of a new copy. Its feed begins before its listing, so that nothing falls between them. */
@@ -82,7 +90,7 @@ public final class StoreReader implements AutoCloseable {
     /** Lists the whole store again. The later blocks then need no earlier one. */
     public void listAgain() {
         checkpoint = checkpoint.toBuilder().setListingsLeft(1).clearCursor().build();
-        progress = new ProgressReader(store, out);
+        progress = new ProgressReader(store, out, clock);
         changes = new ChangeBlocks(store, out);
         catalog = null;
     }
@@ -95,7 +103,7 @@ public final class StoreReader implements AutoCloseable {
     /** Writes the histories of the next page of the listing. */
     public void listPage() {
         var at = checkpoint;
-        var listed = !prefix.isEmpty() && at.getListingsLeft() == 1 ? CopiedLogs.OWN : prefix;
+        var listed = !prefix.isEmpty() && at.getListingsLeft() == 1 ? DataKind.OWN : prefix;
         var page = StoreRetries.get(() -> store.entities(listed, at.getCursor(), PAGE));
         workers.forEach(page.entities(), extent -> {
             if (CopiedLogs.isCopied(extent.entity(), prefix)) new HistoryReader(store, extent, out, tally).write();
@@ -110,22 +118,29 @@ public final class StoreReader implements AutoCloseable {
     /**
      * Writes everything up to a cut, and returns it. Throws {@link LostCursor} if the store is not the one that was read so far.
      *
-     * <p>A purge removes outcomes that a position from before the purge still needs, and appends what remains of them. It begins long enough after
-     * them that a quick round has read them first. After a slow round, the next one reads what the purge has appended.
+     * <p>A removal may take events that a position of this round still counts as unhandled. The claim prevents that. If it was lost, the round is
+     * repeated with later positions. So is a slow one, because nodes of earlier releases ignore claims and only delay their purges.
      */
     public ExportCut cut() {
         var before = catalog;
-        for (var round = 1; ; round++) {
-            var begunNanos = System.nanoTime();
+        for (var rounds = 1; ; rounds++) {
+            round = claim.begin();
+            var begunNanos = clock.nanos();
             var cut = ExportCut.newBuilder().setEarliestMillis(clock.millis());
             var current = StoreRetries.catalog(store);
             progress.readPositions(current.getConsumers(), prefix);
             StoreRetries.get(store::awaitFeed);
             readFeed();
             cut.setLatestMillis(clock.millis());
-            var isQuick = System.nanoTime() - begunNanos < DeliveryStore.FEED_DELAY_MAX.toNanos();
+            var isQuick = clock.nanos() - begunNanos < DeliveryStore.FEED_DELAY_MAX.toNanos();
             progress.writeBacklogs();
-            if (!isQuick && round < ROUNDS_MAX) continue;
+            var isSafe = claim.wasHeld(round) || round.since() == 0 && isQuick;
+            if (!(isSafe && isQuick) && rounds < ROUNDS_MAX) continue;
+            if (!isSafe)
+                throw new TransferFailure(
+                        round.since() == 0
+                                ? "The copy is too slow for a store that it may only read: allow it to write, so that it can hold back removals"
+                                : "The copy has stood still for minutes, and removals have gone on without it: copy to a faster destination");
             // A release may have started during the round, and stored events of its schemas.
             catalog = StoreRetries.catalog(store);
             if (before == null || !catalog.equals(before)) cut.setCatalog(catalog);
@@ -135,6 +150,11 @@ public final class StoreReader implements AutoCloseable {
                             .getGeneration())
                     .build();
         }
+    }
+
+    /** Reports that the blocks up to the last cut are stored. */
+    public void onStored(ExportCut cut) {
+        claim.onCut(round, cut);
     }
 
     private void readFeed() {
@@ -157,6 +177,7 @@ public final class StoreReader implements AutoCloseable {
                         .addEvents(ExportedEvent.newBuilder().setWriter(last.writer())));
             }
             checkpoint = next.build();
+            claim.renew();
         } while (!page.isLast());
     }
 

@@ -1,5 +1,6 @@
 package dev.parvi.core.copy;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.schema.StoredCatalog;
 import dev.parvi.core.store.StoreAdapter;
@@ -11,11 +12,12 @@ import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.ExportedEvents;
 import dev.parvi.protobuf.schema.EventSchemas;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -43,6 +45,9 @@ public final class StoreWriter implements AutoCloseable {
     private final Map<String, ImportedEntity> begun = new ConcurrentHashMap<>();
     private final Map<String, Boolean> marked = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    /** The consumers whose steps the blocks have had. */
+    private final Set<String> writers = new HashSet<>();
+
     private @Nullable ExportHeader catalog;
     private boolean marksContinuations = true;
 
@@ -50,12 +55,12 @@ public final class StoreWriter implements AutoCloseable {
      * @param prefix the start of the wanted ids; empty for all
      * @param isCopy whether the target has nothing with this prefix from elsewhere. Otherwise histories are compared, and consumers are not restored
      */
-    public StoreWriter(EventStore target, String prefix, boolean isCopy) {
+    public StoreWriter(EventStore target, String prefix, boolean isCopy, CopyHost host) {
         this.target = target;
         this.prefix = prefix;
         this.isCopy = isCopy;
         this.progress = new ProgressWriter(target);
-        this.threads = Stream.generate(() -> Executors.newSingleThreadExecutor(WorkerPool.daemons("parvi-copy")))
+        this.threads = Stream.generate(() -> host.threads("parvi-copy", 1))
                 .limit(THREADS)
                 .toList();
     }
@@ -85,8 +90,17 @@ public final class StoreWriter implements AutoCloseable {
     /** Takes what is kept in memory from a block that an earlier attempt has stored. */
     public void skip(ExportBlock block) {
         block.getChanges().getRunsList().forEach(progress::onChanged);
+        block.getChanges().getRunsList().forEach(this::noteWriter);
+        noteWriter(block.getEvents());
         if (block.hasProgress() && isRestored(block.getProgress().getEntityType())) progress.add(block.getProgress());
         if (block.getCut().hasCatalog()) catalog = block.getCut().getCatalog();
+    }
+
+    private void noteWriter(ExportedEvents block) {
+        var log = block.getEntity();
+        if (DataKind.of(log) == DataKind.STEPS
+                && CopiedLogs.isCopied(log, prefix)
+                && writers.add(DataKind.STEPS.consumerIn(log))) StoredCatalog.addWriters(target, writers);
     }
 
     private boolean isRestored(String type) {
@@ -130,7 +144,7 @@ public final class StoreWriter implements AutoCloseable {
     /** Until the positions are stored, the consumers must not receive these events. */
     private void stopConsumers(String entity) {
         var type = EntityName.parse(entity).type();
-        if (entity.startsWith(CopiedLogs.OWN) || type.isEmpty()) return;
+        if (!DataKind.isEntity(entity) || type.isEmpty()) return;
         marked.computeIfAbsent(type, first -> {
             StoreRetries.get(() -> Positions.beforeImport(new StoreAdapter(target), type));
             return true;

@@ -5,9 +5,7 @@ import java.util.Collection;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
 /** A small thread pool for work on many entities. */
@@ -17,15 +15,11 @@ public final class WorkerPool implements AutoCloseable {
     private final ExecutorService threads;
 
     public WorkerPool(String name) {
-        threads = Executors.newFixedThreadPool(SIZE, daemons(name));
+        this(name, CopyHost.SYSTEM);
     }
 
-    public static ThreadFactory daemons(String name) {
-        return work -> {
-            var thread = new Thread(work, name);
-            thread.setDaemon(true);
-            return thread;
-        };
+    WorkerPool(String name, CopyHost host) {
+        threads = host.threads(name, SIZE);
     }
 
     /** Runs the work for each element and returns when all are done. Throws the exception of the first failure. */

@@ -132,6 +132,7 @@ public final class CommandSender implements DeliveryClient {
 
     /** Returns the uptime of the next call that is needed. Throws if the delivery must fail. */
     long advance(Tick now) {
+        steps.at(now);
         var failure = failed;
         if (failure == null)
             try {
@@ -225,5 +226,9 @@ public final class CommandSender implements DeliveryClient {
         for (var list = lists.poll(); list != null; list = lists.poll()) open.add(list.page());
         byReceiver.clear();
         if (!open.isEmpty()) run(() -> open.forEach(each -> each.completeExceptionally(failure)));
+    }
+
+    CompletableFuture<Void> dropPurgedSteps() {
+        return steps.dropPurged();
     }
 }

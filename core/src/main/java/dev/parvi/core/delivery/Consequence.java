@@ -1,10 +1,12 @@
 package dev.parvi.core.delivery;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.Origin;
 import dev.parvi.protobuf.PlannedStep;
 import dev.parvi.protobuf.PlannedSteps;
 import dev.parvi.protobuf.StepResult;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,27 +18,43 @@ public sealed interface Consequence {
     /** @param key the idempotency key, unless the consumer has chosen one */
     record Scheduled(String receiver, String key, String method, String timer) implements Consequence {}
 
-    /** @param results those of its attempts so far */
-    record Step(String name, List<StepResult> results) implements Consequence {}
+    /**
+     * @param results those of its attempts so far
+     * @param millis when the last of them was stored; 0 if that is not known
+     */
+    record Step(String name, List<StepResult> results, long millis) implements Consequence {}
 
     /** Reads the consequences of an event, in the order in which they were recorded. */
     static CompletableFuture<List<Consequence>> of(Logs logs, String consumer, Logs.Entry event) {
-        var log = StepLog.name(consumer, event.log());
+        var log = DataKind.STEPS.logOf(consumer, event.log());
         return logs.head(log)
                 .thenCompose(head -> head == 0
                         ? CompletableFuture.completedFuture(List.<Logs.Entry>of())
                         : logs.find(log, Long.toString(event.shownRevision()), head))
                 .thenApply(found -> {
                     var all = PlannedSteps.newBuilder();
-                    found.forEach(entry -> all.mergeFrom(entry.payload(PlannedSteps.getDefaultInstance())));
+                    var times = new HashMap<String, Long>();
+                    for (var entry : found) {
+                        var planned = entry.payload(PlannedSteps.getDefaultInstance());
+                        planned.getResultsList()
+                                .forEach(result -> times.put(
+                                        result.getName(), entry.event().getTimeMillis()));
+                        all.mergeFrom(planned);
+                    }
                     return all.getStepsList().stream()
-                            .map(step -> of(step, all.getResultsList(), consumer, event))
+                            .map(step -> of(
+                                    step,
+                                    all.getResultsList(),
+                                    times.getOrDefault(step.getName(), 0L),
+                                    consumer,
+                                    event))
                             .distinct()
                             .toList();
                 });
     }
 
-    private static Consequence of(PlannedStep step, List<StepResult> results, String consumer, Logs.Entry event) {
+    private static Consequence of(
+            PlannedStep step, List<StepResult> results, long millis, String consumer, Logs.Entry event) {
         var name = step.getName();
         var receiver = step.getReceiver();
         if (receiver.equals(StepRun.RECEIVER))
@@ -44,7 +62,8 @@ public sealed interface Consequence {
                     name.substring(1),
                     results.stream()
                             .filter(result -> result.getName().equals(name))
-                            .toList());
+                            .toList(),
+                    millis);
         if (!step.getDigest().isEmpty())
             return new Scheduled(
                     receiver,

@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.parvi.core.lists.FieldConditions;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.removal.Purger;
+import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.timers.CronTimes;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.CommandOutcome;
@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,17 @@ import org.jspecify.annotations.Nullable;
  * determines the end of the delivery. Thread-safe.
  */
 public final class DeliveryContext implements EventContext {
+    /** Whether a class overrides {@code startedFromState}. */
+    private static final ClassValue<Boolean> TAKES_STATE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return type != EventConsumer.class
+                    && (Stream.of(type.getDeclaredMethods())
+                                    .anyMatch(method -> method.getName().equals("startedFromState"))
+                            || get(type.getSuperclass()));
+        }
+    };
+
     private final EventConsumer<?> consumer;
     private final Logs.Entry stored;
     private final DeliveryClient client;
@@ -94,12 +106,19 @@ public final class DeliveryContext implements EventContext {
             var message = message();
             // Scheduled commands may contain data of the deleted entity.
             if (message instanceof Tombstone) scheduled.cancelAll();
-            consumer.deliver(message, this);
+            deliverTo(consumer, message);
             close(null);
         } catch (Exception | Error failure) {
             fail(failure);
             throw failure;
         }
+    }
+
+    /** Calls the consumer, or one that it wraps. A consumer that would skip removed events without knowing it is held instead. */
+    public void deliverTo(EventConsumer<?> receiver, Message message) throws Exception {
+        if (message instanceof EventsRemoved && !isForced && !TAKES_STATE.get(receiver.getClass()))
+            throw Withheld.lackingEvents();
+        receiver.deliver(message, this);
     }
 
     /** Completes when the consumer's method, its commands and the stages that it awaits have ended. Fails as soon as one of them fails. */
@@ -126,10 +145,8 @@ public final class DeliveryContext implements EventContext {
         var event = stored.event();
         var own = OwnEvents.kindOf(event);
         // Consumers have handled a checkpoint before the events up to it are removed, so this one is new or was reset.
-        startsFromState = event.hasCheckpoint()
-                && !(own instanceof Expiry)
-                && !(consumer instanceof Purger)
-                && client.followsRemovedEvents();
+        startsFromState = event.hasCheckpoint() && !(own instanceof Expiry) && client.followsRemovedEvents();
+
         if (startsFromState) return EventsRemoved.getDefaultInstance();
         if (own != null) return own;
         if (!consumer.type().eventNames().contains(event.getType()))
@@ -368,7 +385,7 @@ public final class DeliveryContext implements EventContext {
     }
 
     /** Records that an operator has forced the event. */
-    void force() {
+    public void force() {
         isForced = true;
     }
 

@@ -1,9 +1,9 @@
 package dev.parvi.core.delivery;
 
+import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.HandledMarks;
 import dev.parvi.core.positions.Withheld;
-import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
@@ -153,6 +153,13 @@ final class EntityCall {
             question = scope.answers.nameOf(command);
             var recorded = scope.answers.recorded(question);
             isAnswerRecorded = recorded != null;
+            // The type has got an option for removals since. A new answer may differ, so it must not lead to other
+            // steps.
+            if (recorded != null && recorded.getResultCase() == StepResult.ResultCase.RESULT_NOT_SET) {
+                scope.plan.onExpired();
+                send(now);
+                return;
+            }
             if (recorded != null && recorded.hasReply()) {
                 attempt = scope.host.watch(
                         CompletableFuture.completedFuture(CommandPipeline.recorded(command, recorded.getReply())));
@@ -161,7 +168,7 @@ final class EntityCall {
             var key = recorded != null
                     ? recorded.getReplyKey()
                     : context.origin().name() + "/?" + question + "/" + now.millis();
-            if (recorded != null || Purger.isNeededFor(command.type()))
+            if (recorded != null || RemovalReason.anyAppliesTo(command.type()))
                 command = context.keyed(command, key, "").withKeyTime(context.time());
         }
         send(now);
@@ -173,6 +180,7 @@ final class EntityCall {
         else if (outcome instanceof CommandOutcome.Completed completed)
             result.setReply(OutcomeRecords.of(command, completed.reply(), completed.revision(), Instant.EPOCH));
         else result.setReply(OutcomeRecords.of(command, (Rejection) outcome, 0, Instant.EPOCH));
+        if (result.hasReply()) result.setRepliedBy(command.type().name());
         scope.answers.onGiven(result);
     }
 

@@ -1,7 +1,11 @@
 package dev.parvi.core.delivery;
 
+import dev.parvi.core.logs.DataKind;
+import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.util.Futures;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.PlannedStep;
 import dev.parvi.protobuf.PlannedSteps;
@@ -15,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +27,8 @@ import org.jspecify.annotations.Nullable;
  * log for each consumer and entity, which fences deliveries that run at the same time. Nothing is read for an event without any. Not thread-safe.
  */
 public final class StepLog {
-    /** The start of the names of these logs. Entity types cannot have such a name. */
-    public static final String PREFIX = ".steps/";
-
     /** Follows the revision in the key of an entry if the consumer got the state in place of the event. */
-    public static final String OF_START = "s";
+    private static final String OF_START = "s";
 
     /** Stores limit an append. */
     private static final int APPENDED_MAX = 1_000;
@@ -47,12 +49,13 @@ public final class StepLog {
     private final Set<PlannedStep> repeated = new HashSet<>();
     private @Nullable CompletableFuture<Runnable> request;
     private long head = -1;
+    private long millis;
     private boolean isRenumbered;
     private boolean hasOtherEntries;
 
     StepLog(WorkerHost host, String consumer, DeliveryContext context) {
         this.host = host;
-        this.log = name(consumer, context.stored().log());
+        this.log = DataKind.STEPS.logOf(consumer, context.stored().log());
         this.context = context;
     }
 
@@ -64,8 +67,29 @@ public final class StepLog {
         return EventKeys.isNamed(context.stored());
     }
 
-    public static String name(String consumer, String entity) {
-        return PREFIX + consumer + "/" + entity;
+    /** Returns the place of the event that an entry follows from. A damaged entry has none, and counts as the earliest. */
+    public static long placeOf(Logs.Entry entry) {
+        var revision = entry.event().getOutcome().getIdempotencyKey().replace(OF_START, "");
+        return revision.isEmpty() ? 0 : new ShownRevision(Long.parseLong(revision)).place();
+    }
+
+    /** A forced purge does not wait for the deliveries of the events that it removes. What they have stored after it goes with the next event. */
+    CompletableFuture<Void> dropPurged() {
+        var event = context.stored();
+        if (!event.endsPast() || event.revision() == 1) return Futures.done();
+        var last = new AtomicLong();
+        return isStored(event.log(), event.revision() - 1)
+                .thenCompose(isWhole -> LogPages.scan(host.store(), log, 1, isWhole ? 0 : Long.MAX_VALUE, entry -> {
+                    if (placeOf(entry) < event.revision()) last.set(entry.revision());
+                    return last.get() == entry.revision();
+                }))
+                .thenCompose(
+                        read -> last.get() == 0 ? Futures.done() : host.store().erase(log, last.get()));
+    }
+
+    /** Sets the time of the entries that are added from now on. */
+    void at(Tick now) {
+        millis = now.millis();
     }
 
     /** Returns whether the log is read and no write is under way. Starts to read it if necessary. Throws if the store has failed. */
@@ -110,18 +134,6 @@ public final class StepLog {
 
     private CompletableFuture<Boolean> isStored(String name, long place) {
         return host.store().read(name, place, place, 1).thenApply(read -> !read.isEmpty());
-    }
-
-    /** Removes the steps of the events before the tombstone with this shown revision, which can still be delivered again. */
-    public static CompletableFuture<Void> erase(Logs logs, String consumer, String entity, long tombstone) {
-        var log = name(consumer, entity);
-        return logs.head(log)
-                .thenCompose(head -> head == 0
-                        ? CompletableFuture.completedFuture(null)
-                        : logs.find(log, Long.toString(tombstone), head).thenCompose(kept -> {
-                            var last = kept.isEmpty() ? head : kept.get(0).revision() - 1;
-                            return last == 0 ? CompletableFuture.completedFuture(null) : logs.erase(log, last);
-                        }));
     }
 
     private void onRead(long stored, List<Logs.Entry> found) {
@@ -195,6 +207,7 @@ public final class StepLog {
         if (entry.getResultsCount() == added.size())
             entry.addAllSteps(steps.subList(0, Math.min(steps.size(), APPENDED_MAX)));
         var event = Logs.event(entry.build())
+                .setTimeMillis(millis)
                 .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey(key()))
                 .build();
         request = host.watch(host.store().append(log, head, List.of(event)).thenApply(isStored -> () -> {

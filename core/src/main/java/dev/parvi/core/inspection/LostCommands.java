@@ -5,8 +5,8 @@ import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.core.copy.Tally;
 import dev.parvi.core.copy.Totals;
 import dev.parvi.core.copy.WorkerPool;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.outcomes.OutcomeLog;
 import dev.parvi.core.outcomes.RemovalLog;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandPipeline;
@@ -14,6 +14,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.KeyTimes;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
@@ -139,7 +140,7 @@ public final class LostCommands {
                 var at = cursor;
                 var page = StoreRetries.get(() -> old.entities(prefix, at, PAGE));
                 var entities = page.entities().stream()
-                        .filter(extent -> !extent.entity().startsWith("."))
+                        .filter(extent -> DataKind.isEntity(extent.entity()))
                         .toList();
                 workers.forEach(entities, extent -> {
                     new Comparison(extent, keptUntil).run();
@@ -295,7 +296,7 @@ public final class LostCommands {
         private static boolean isOneCommand(EventRecord one, EventRecord next) {
             return one.getTimeMillis() == next.getTimeMillis()
                     && one.getMethod().equals(next.getMethod())
-                    && one.getPrincipal().equals(next.getPrincipal())
+                    && (one.getPrincipal().equals(next.getPrincipal()) || OutcomeRecords.lacksPrincipal(next))
                     && one.getTrace().equals(next.getTrace());
         }
 
@@ -378,7 +379,7 @@ public final class LostCommands {
             return repetitionIn(entity, lost)
                     .or(() -> Origin.of(lost).equals(Origin.CLIENT)
                             ? Optional.empty()
-                            : repetitionIn(OutcomeLog.PREFIX + entity, lost));
+                            : repetitionIn(DataKind.OUTCOMES.logOf(entity), lost));
         }
 
         private Optional<Logs.Entry> repetitionIn(String log, OutcomeRecord lost) {

@@ -3,13 +3,12 @@ package dev.parvi.core.inspection;
 import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.core.copy.WorkerPool;
 import dev.parvi.core.delivery.EventKeys;
-import dev.parvi.core.delivery.StepLog;
 import dev.parvi.core.inspection.LostCommands.Status;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.removal.EntityLogs;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Origin;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
@@ -68,9 +67,9 @@ public final class LostSteps {
             var cursor = "";
             do {
                 var at = cursor;
-                var page = StoreRetries.get(() -> old.entities(StepLog.PREFIX, at, PAGE));
+                var page = StoreRetries.get(() -> old.entities(DataKind.STEPS.prefix(), at, PAGE));
                 var logs = page.entities().stream()
-                        .filter(log -> EntityLogs.entityOf(log.entity()).startsWith(prefix))
+                        .filter(log -> DataKind.entityOf(log.entity()).startsWith(prefix))
                         .toList();
                 workers.forEach(logs, log -> {
                     try {
@@ -112,8 +111,8 @@ public final class LostSteps {
 
     /** @param key that of the entries: the revision of the event, and perhaps a letter */
     private List<Step> of(String log, String key, Map<String, Optional<StepResult>> results) {
-        var entity = EntityLogs.entityOf(log);
-        var consumer = log.substring(StepLog.PREFIX.length(), log.length() - entity.length() - 1);
+        var entity = DataKind.entityOf(log);
+        var consumer = log.substring(DataKind.STEPS.prefix().length(), log.length() - entity.length() - 1);
         var cause = new Origin.Event(consumer, Long.parseLong(key.replaceAll("\\D", "")), entity);
         var lost = event(old, cause);
         var again = event(current, cause).or(() -> at(current, entity, repetition.applyAsLong(cause)));
@@ -167,7 +166,7 @@ public final class LostSteps {
     }
 
     private static Optional<Logs.Entry> event(EventStore store, Origin.Event event) {
-        return at(store, event.entity(), Generations.stored(event.revision()))
+        return at(store, event.entity(), new ShownRevision(event.revision()).place())
                 .filter(found -> found.shownRevision() == event.revision());
     }
 

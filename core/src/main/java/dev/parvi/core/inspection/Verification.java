@@ -5,10 +5,11 @@ import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.core.copy.Tally;
 import dev.parvi.core.copy.Totals;
 import dev.parvi.core.copy.WorkerPool;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.BoundedMaps;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
@@ -130,13 +131,13 @@ public final class Verification {
             var key = outcome.getIdempotencyKey();
             if (key.isEmpty()) return;
             // In Parvi's own logs, keys only serve to find entries.
-            if (!extent.entity().startsWith(".")) checkOnce(revision, outcome);
+            if (DataKind.isEntity(extent.entity())) checkOnce(revision, outcome);
             if (looksUpKeys && !key.startsWith(EntityCommand.GENERATED_KEY_PREFIX)) toLookUp.put(key, revision);
         }
 
         /** A client and a consumer may use the same key, and each caller that of a webhook. */
         private void checkOnce(long revision, OutcomeRecord outcome) {
-            if (Generations.stored(outcome.getRevision()) != revision)
+            if (new ShownRevision(outcome.getRevision()).place() != revision)
                 report(extent.entity(), revision, "carries an outcome of revision " + outcome.getRevision());
             var key = outcome.getIdempotencyKey();
             Long earlier = null;

@@ -4,6 +4,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.EventRecord;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -21,6 +22,12 @@ public final class LogPages {
         return until(logs, name, from, to, page -> onPage.apply(page).thenApply(done -> true));
     }
 
+    /** Returns the first entry in this range. */
+    public static CompletableFuture<Optional<Logs.Entry>> first(Logs logs, String name, long from, long to) {
+        return readable(logs, name, from, to, 1)
+                .thenApply(found -> found.stream().findFirst());
+    }
+
     /** Passes entries as long as the predicate is true for them. */
     public static CompletableFuture<Void> scan(
             Logs logs, String name, long from, long to, Predicate<Logs.Entry> continues) {
@@ -32,20 +39,21 @@ public final class LogPages {
                 page -> CompletableFuture.completedFuture(page.stream().allMatch(continues)));
     }
 
-    private static CompletableFuture<Void> until(
+    /** Passes each page when the one before has returned true. */
+    public static CompletableFuture<Void> until(
             Logs logs, String name, long from, long to, Function<List<Logs.Entry>, CompletableFuture<Boolean>> onPage) {
         var next = new AtomicLong(from);
         return Futures.repeat(() -> next.get() > to
                 ? CompletableFuture.completedFuture(false)
-                : readable(logs, name, next.get(), to).thenCompose(page -> {
+                : readable(logs, name, next.get(), to, PAGE).thenCompose(page -> {
                     if (page.isEmpty()) return CompletableFuture.completedFuture(false);
                     next.set(page.get(page.size() - 1).revision() + 1);
                     return onPage.apply(page);
                 }));
     }
 
-    private static CompletableFuture<List<Logs.Entry>> readable(Logs logs, String name, long from, long to) {
-        return logs.read(name, from, to, PAGE)
+    private static CompletableFuture<List<Logs.Entry>> readable(Logs logs, String name, long from, long to, int max) {
+        return logs.read(name, from, to, max)
                 .exceptionallyCompose(failure -> Failures.cause(failure) instanceof Logs.Damaged damaged
                         ? CompletableFuture.completedFuture(List.of(new Logs.Entry(
                                 name, Math.max(from, damaged.revision()), EventRecord.getDefaultInstance())))

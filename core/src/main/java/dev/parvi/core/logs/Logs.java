@@ -4,10 +4,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.MessageBytes;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.OwnEvents;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The events of entities and of Parvi's own logs in a store. All methods return at once, and their futures may complete on any thread. */
@@ -35,6 +37,11 @@ public interface Logs {
     /** Removes the events and snapshots up to this revision. The head remains. */
     CompletableFuture<Void> erase(String log, long revision);
 
+    /** Returns the last event, unless it is gone or there is none. A damaged one has no content. */
+    default CompletableFuture<Optional<Entry>> last(String log) {
+        return head(log).thenCompose(head -> LogPages.first(this, log, Math.max(1, head), head));
+    }
+
     /** Returns an event with one of Parvi's own messages. */
     static EventRecord.Builder event(Message payload) {
         return EventRecord.newBuilder()
@@ -58,13 +65,22 @@ public interface Logs {
 
     /** A stored event. It has no type if it is unreadable. */
     record Entry(String log, long revision, EventRecord event) {
-        /** Returns the revision that clients, consumers and other systems see. */
+        public ShownRevision shown() {
+            return ShownRevision.of(revision, event.getGeneration());
+        }
+
+        /** Returns {@link #shown} for a message or a key. */
         public long shownRevision() {
-            return Generations.shown(revision, event.getGeneration());
+            return shown().value();
         }
 
         public boolean isTombstone() {
             return CommandPipeline.isTombstone(event);
+        }
+
+        /** Returns whether the event makes its entity lose the earlier ones: it is a deletion, an erasure or an expiry. */
+        public boolean endsPast() {
+            return isTombstone() || OwnEvents.forgets(event, revision);
         }
 
         /** Returns whether the event has a message of this type. */

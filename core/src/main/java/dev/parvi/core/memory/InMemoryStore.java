@@ -27,12 +27,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements the store in memory, for tests and for measurements without a disk. All data is lost when it is closed. */
-public final class InMemoryStore implements EventStore {
-    private static final Logger LOG = LoggerFactory.getLogger(InMemoryStore.class);
+/** Implements the store in memory, for the testkit, the simulation, and measurements without a disk. All data is lost when it is closed. */
+public class InMemoryStore implements EventStore {
 
     private final boolean verifiesSnapshots;
     private final StoreCounters counters = new StoreCounters();
@@ -55,12 +53,31 @@ public final class InMemoryStore implements EventStore {
     @Override
     public CompletableFuture<AppendResult> append(Append append) {
         return answer(() -> {
-            var result = kept(append.entity()).append(append, log);
+            var result = store(append);
             var entries = append.entries();
             if (entries != null && result instanceof Appended) lists.replace(append.entity(), entries);
-            counters.onAnswered(append, result);
+            onAnswered(append, result);
             return result;
         });
+    }
+
+    private AppendResult store(Append append) {
+        var before = log.size();
+        var result = kept(append.entity()).append(append, log);
+        if (log.size() > before) onStored(List.copyOf(log.subList(before, log.size())));
+        return result;
+    }
+
+    /** Is called with the events of each append. */
+    protected void onStored(List<StoredEvent> events) {}
+
+    protected void onAnswered(Append append, AppendResult result) {
+        counters.onAnswered(append, result);
+    }
+
+    /** Returns how many of the stored events are in the feed. */
+    protected int fed() {
+        return log.size();
     }
 
     @Override
@@ -124,13 +141,13 @@ public final class InMemoryStore implements EventStore {
             var events = new ArrayList<StoredEvent>();
             var position = position(cursor);
             var bytes = 0L;
-            while (position < log.size() && events.size() < max && bytes <= FeedPage.BYTES_MAX) {
+            while (position < fed() && events.size() < max && bytes <= FeedPage.BYTES_MAX) {
                 var event = log.get(position++);
                 if (!isWanted(event, slices, prefix)) continue;
                 events.add(event);
                 bytes += event.record().size();
             }
-            return new FeedPage(events, List.of(), Integer.toString(position), position == log.size());
+            return new FeedPage(events, List.of(), Integer.toString(position), position >= fed());
         });
     }
 
@@ -161,7 +178,7 @@ public final class InMemoryStore implements EventStore {
             @Override
             public CompletableFuture<AppendResult> change(Append append, List<Change> changes) {
                 return answer(() -> {
-                    var result = kept(append.entity()).append(append, log);
+                    var result = store(append);
                     if (result instanceof Appended) timers.change(append.entity(), changes);
                     return result;
                 });
@@ -341,7 +358,8 @@ public final class InMemoryStore implements EventStore {
             for (var snapshot : snapshots.values()) {
                 if (!range.contains(snapshot)) continue;
                 if (!verify || isBacked(snapshot)) return Optional.of(snapshot);
-                LOG.warn("the snapshot of {} at revision {} is ignored", snapshot.entity(), snapshot.revision());
+                LoggerFactory.getLogger(InMemoryStore.class)
+                        .warn("the snapshot of {} at revision {} is ignored", snapshot.entity(), snapshot.revision());
             }
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package dev.parvi.core.outcomes;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.OutcomeRecords;
@@ -17,12 +18,9 @@ import java.util.concurrent.CompletableFuture;
  * @param last the entry at the head
  */
 public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
-    /** The start of the names of these logs. Entity types cannot have such a name. */
-    public static final String PREFIX = ".outcomes/";
-
     /** Reads the end of the log of this entity. */
     public static CompletableFuture<OutcomeLog> read(Logs logs, String entity) {
-        var name = PREFIX + entity;
+        var name = DataKind.OUTCOMES.logOf(entity);
         var none = OutcomeEntry.getDefaultInstance();
         return logs.recover(name)
                 .thenCompose(head -> head == 0
@@ -83,10 +81,7 @@ public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
         return logs.append(name, head, events).thenApply(isStored -> isStored ? Optional.of(after) : Optional.empty());
     }
 
-    /**
-     * Returns an event of such a log without its intent, for a copy in another store. No owner can still append the events there, and the entity may
-     * have been copied before they were decided.
-     */
+    /** Returns an event of such a log without its intent, for a copy in another store. */
     public static EventRecord withoutIntent(Logs.Entry stored) {
         var entry = stored.payload(OutcomeEntry.getDefaultInstance());
         return stored.event().toBuilder()

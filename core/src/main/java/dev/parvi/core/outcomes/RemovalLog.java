@@ -1,6 +1,7 @@
 package dev.parvi.core.outcomes;
 
 import com.google.protobuf.StringValue;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.LastEntry;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.EntityCommand;
@@ -25,11 +26,13 @@ import java.util.function.Predicate;
  * @param last the entry at the head
  */
 public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
-    /** The start of the names of these logs. Entity types cannot have such a name. */
-    public static final String PREFIX = ".removed/";
+    /** Returns the log that ends with this entry. */
+    public static RemovalLog of(Logs logs, Logs.Entry last) {
+        return new RemovalLog(logs, last.log(), last.revision(), last.payload(RemovalEntry.getDefaultInstance()));
+    }
 
     public static CompletableFuture<RemovalLog> read(Logs logs, String entity) {
-        var name = PREFIX + entity;
+        var name = DataKind.REMOVED_OUTCOMES.logOf(entity);
         return LastEntry.read(logs, name, RemovalEntry.getDefaultInstance())
                 .thenApply(last -> new RemovalLog(logs, name, last.head(), last.message()));
     }
@@ -47,6 +50,12 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
     public static CompletableFuture<Boolean> covers(Logs logs, String entity, String key, Origin origin) {
         return find(logs, entity, new Wanted(key, origin, origin::finds), KeyTimes.inKey(key))
                 .thenApply(Optional::isPresent);
+    }
+
+    /** Returns what an erasure has left of the outcome of a consumer's command. */
+    public static CompletableFuture<Optional<OutcomeRecord>> copyOf(
+            Logs logs, String entity, String key, Origin origin) {
+        return find(logs, entity, new Wanted(key, origin, origin::finds), KeyTimes.NONE);
     }
 
     /** Returns a copy, or an empty record if the key is too old. A digest is stored before its copy is removed, so it is read last. */

@@ -1,6 +1,6 @@
 package dev.parvi.core.outcomes;
 
-import dev.parvi.core.logs.LogPages;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.KeyTimes;
 import dev.parvi.entity.Origin;
@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The digests of one entity's keys that have no time, and whose outcomes were removed. No time in the {@link RemovalLog} can stand for them, so
@@ -20,9 +19,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * read after they were not found.
  */
 public final class RemovedKeys {
-    /** The start of the names of these logs. Entity types cannot have such a name. */
-    public static final String PREFIX = ".keys/";
-
     private RemovedKeys() {}
 
     /** Stores the digests for one page of the entity's events, of its {@link OutcomeLog} or of its {@link RemovalLog}. */
@@ -33,7 +29,7 @@ public final class RemovedKeys {
                 .map(RemovedKeys::digestOf)
                 .toList();
         if (digests.isEmpty()) return Futures.done();
-        var name = PREFIX + entity;
+        var name = DataKind.REMOVED_KEYS.logOf(entity);
         return Futures.repeat(() -> logs.head(name)
                 .thenCompose(head -> missing(logs, name, head, digests)
                         .thenCompose(missing -> missing.isEmpty()
@@ -66,12 +62,12 @@ public final class RemovedKeys {
     /** A client only gets {@code key-expired}. Other senders act on the kind of outcome, so they get it as after an erasure. */
     private static EventRecord digestOf(Logs.Entry entry) {
         var outcome = entry.event().getOutcome();
-        var isCopy = entry.log().startsWith(RemovalLog.PREFIX);
+        var isCopy = entry.log().startsWith(DataKind.REMOVED_OUTCOMES.prefix());
         var copy =
                 isCopy ? outcome : RemovalLog.copy(outcome).setSenderDone(true).build();
         var isShared = isCopy
                 ? entry.payload(RemovalEntry.getDefaultInstance()).getShared()
-                : !entry.log().startsWith(OutcomeLog.PREFIX);
+                : !entry.log().startsWith(DataKind.OUTCOMES.prefix());
         var kept = isOfClient(copy)
                 ? OutcomeRecord.newBuilder()
                         .setIdempotencyKey(copy.getIdempotencyKey())
@@ -83,30 +79,15 @@ public final class RemovedKeys {
                 .build();
     }
 
-    private static boolean isOfClient(OutcomeRecord copy) {
+    public static boolean isOfClient(OutcomeRecord copy) {
         return !Origin.of(copy).hasFinalOutcomes();
     }
 
     static CompletableFuture<Optional<OutcomeRecord>> find(Logs logs, String entity, RemovalLog.Wanted wanted) {
-        var name = PREFIX + entity;
+        var name = DataKind.REMOVED_KEYS.logOf(entity);
         return logs.head(name)
                 .thenCompose(head -> head == 0
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : wanted.findIn(logs, name, head));
-    }
-
-    /**
-     * Removes the digests of a deleted entity, up to the first that is not a client's. Other senders would take the rejection by the deleted entity
-     * for the outcome of their command.
-     *
-     * @param removed the last entry that is already gone
-     */
-    public static CompletableFuture<Void> purge(Logs logs, String name, long removed, long head) {
-        var last = new AtomicLong(removed);
-        return LogPages.scan(logs, name, removed + 1, head, entry -> {
-                    if (isOfClient(entry.event().getOutcome())) last.set(entry.revision());
-                    return last.get() == entry.revision();
-                })
-                .thenCompose(done -> last.get() > removed ? logs.erase(name, last.get()) : Futures.done());
     }
 }

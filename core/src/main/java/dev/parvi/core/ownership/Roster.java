@@ -1,5 +1,6 @@
 package dev.parvi.core.ownership;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.protobuf.MemberList;
 import dev.parvi.protobuf.StoreMember;
@@ -15,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * @param revision 0 if no release with a roster has used the store
  */
 public record Roster(long revision, MemberList list) {
-    public static final String LOG = ".members";
+    public static final String LOG = DataKind.ROSTER.prefix();
     public static final Roster NONE = new Roster(0, MemberList.getDefaultInstance());
 
     public static final Duration LEASE_MAX = Duration.ofMillis(Lease.CHALLENGE_MILLIS);

@@ -4,6 +4,7 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.protobuf.EventRecord;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -68,6 +69,19 @@ public interface DeliveryStore extends Logs {
 
     /** Returns the names of the consumers of a type that any release has declared, and that were not removed. */
     CompletableFuture<List<String>> consumersOf(String entityType);
+
+    /** Returns the names of all consumers that may have stored something for entities of a type, also of those that were removed. */
+    CompletableFuture<List<String>> writersOf(String entityType);
+
+    /** Returns for each range the first of its events, if the store can read them together. Any list may be shorter than its range, or empty. */
+    default CompletableFuture<List<List<Entry>>> prefetch(List<Range> ranges) {
+        return CompletableFuture.completedFuture(Collections.nCopies(ranges.size(), List.of()));
+    }
+
+    /** @param from the first revision, or {@link #LAST} */
+    record Range(String log, long from, int max) {
+        public static final long LAST = 0;
+    }
 
     /**
      * A page of the feed.

@@ -1,5 +1,6 @@
 package dev.parvi.core.positions;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.LastEntry;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RemovalLog;
@@ -22,9 +23,6 @@ import java.util.concurrent.CompletableFuture;
  * command was removed, so it may send it with a later time.
  */
 public final class HandledMarks {
-    /** The start of the names of these logs. Entity types cannot have such a name. */
-    public static final String PREFIX = ".done/";
-
     private static final int KEPT_MAX = 4;
 
     private HandledMarks() {}
@@ -49,8 +47,19 @@ public final class HandledMarks {
                                 command.withKeyTime(Instant.ofEpochMilli(removals.horizonOf(command.origin()) + 1)))));
     }
 
+    /** Returns whether outcomes of commands that have followed from this event may be removed. */
+    public static CompletableFuture<Boolean> isMarked(Logs logs, Origin.Event event) {
+        return read(logs, event).thenApply(mark -> covers(mark.message(), event.revision(), 0));
+    }
+
+    /** Tells whether a consumer is done. */
+    public interface Senders {
+        /** Fails with {@link Withheld} unless the event and all before it are handled, and the entity has no timers for times up to this one. */
+        CompletableFuture<Void> requireFinished(Origin.Event event, long timeMillis);
+    }
+
     /** Marks the events from which the commands with these outcomes have followed. Fails with {@link Withheld} if one is not handled. */
-    public static CompletableFuture<Void> mark(Logs logs, ConsumerProgress progress, List<OutcomeRecord> outcomes) {
+    public static CompletableFuture<Void> mark(Logs logs, Senders progress, List<OutcomeRecord> outcomes) {
         var wanted = new LinkedHashMap<Origin.Event, HandledMark>();
         for (var outcome : outcomes)
             Origin.of(outcome)
@@ -69,7 +78,7 @@ public final class HandledMarks {
 
     /** The revision and the time of a mark must be true together, so the whole new mark is checked. Returns true after a conflict. */
     private static CompletableFuture<Boolean> markOrRepeat(
-            Logs logs, ConsumerProgress progress, Origin.Event source, HandledMark wanted) {
+            Logs logs, Senders progress, Origin.Event source, HandledMark wanted) {
         return read(logs, source).thenCompose(last -> {
             var next = both(last.message(), wanted);
             if (next.equals(last.message())) return CompletableFuture.completedFuture(false);
@@ -93,6 +102,7 @@ public final class HandledMarks {
     }
 
     private static CompletableFuture<LastEntry<HandledMark>> read(Logs logs, Origin.Event event) {
-        return LastEntry.read(logs, PREFIX + event.consumer() + "/" + event.entity(), HandledMark.getDefaultInstance());
+        return LastEntry.read(
+                logs, DataKind.HANDLED_MARKS.logOf(event.consumer(), event.entity()), HandledMark.getDefaultInstance());
     }
 }

@@ -1,6 +1,7 @@
 package dev.parvi.core.positions;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.protobuf.ConsumerPosition;
@@ -18,9 +19,6 @@ import java.util.concurrent.CompletableFuture;
  * call must have ended before the next one.
  */
 public final class PositionLog {
-    /** The start of the names of these logs. Entity types cannot have such a name. */
-    public static final String PREFIX = ".consumer/";
-
     /**
      * Follows each position of a quarter from the start of its division. Earlier releases take it for a position that they cannot read, so their
      * workers fail instead of delivering the events of the parts a second time.
@@ -49,7 +47,7 @@ public final class PositionLog {
     /** @param worker one of the {@link Workers} */
     public PositionLog(DeliveryStore store, String consumer, int worker) {
         this.store = store;
-        this.name = PREFIX + consumer + "/" + slicesOf(worker);
+        this.name = DataKind.POSITIONS.logOf(consumer, slicesOf(worker));
     }
 
     /** Returns the part of the change feed that a worker reads, such as {@code 0-3}. */

@@ -1,10 +1,12 @@
 package dev.parvi.core.positions;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerPosition.Stage;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.ImportMark;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +29,9 @@ public final class Positions {
     /** The stored time of the next attempt for an event that has not failed. */
     public static final long AT_ONCE = 1;
 
-    private static final String IMPORTS = PositionLog.PREFIX + ".imports/";
+    private static final int FAILURE_LENGTH_MAX = 500;
+    private static final int FAILURES_MAX = 100;
+    private static final int SHORT_FAILURE_LENGTH = 40;
 
     private final DeliveryStore store;
 
@@ -43,6 +47,28 @@ public final class Positions {
         SKIP,
         /** Deliver it again now, and continue where Parvi has {@linkplain Withheld withheld} it. */
         FORCE
+    }
+
+    /** Returns a failure as a position stores it. */
+    public static String failureOf(Throwable cause) {
+        var text = cause.toString();
+        return text.substring(0, Math.min(text.length(), FAILURE_LENGTH_MAX));
+    }
+
+    /** Returns the entities as a position stores them: all but the first ones have only the start of their failure. */
+    public static List<HeldEntity> shortened(List<HeldEntity> held) {
+        var all = new ArrayList<HeldEntity>();
+        var failures = 0;
+        for (var each : held) {
+            var isCut = each.getFailure().length() > SHORT_FAILURE_LENGTH && ++failures > FAILURES_MAX;
+            all.add(
+                    isCut
+                            ? each.toBuilder()
+                                    .setFailure(each.getFailure().substring(0, SHORT_FAILURE_LENGTH - 1) + "…")
+                                    .build()
+                            : each);
+        }
+        return all;
     }
 
     /** Returns the reason of a stop after a lost cursor. */
@@ -129,7 +155,7 @@ public final class Positions {
 
     /** Records that entities of this type are about to be imported. */
     public static CompletableFuture<Void> beforeImport(Logs logs, String entityType) {
-        return logs.recover(IMPORTS + entityType)
+        return logs.recover(DataKind.IMPORTS.logOf(entityType))
                 .thenCompose(head -> isOpen(head)
                         ? CompletableFuture.completedFuture(null)
                         : mark(logs, entityType, head).thenCompose(any -> beforeImport(logs, entityType)));
@@ -137,7 +163,7 @@ public final class Positions {
 
     /** Returns whether entities of this type were imported, and its consumers are not stopped yet. */
     public CompletableFuture<Boolean> isImported(String entityType) {
-        return store.head(IMPORTS + entityType).thenApply(Positions::isOpen);
+        return store.head(DataKind.IMPORTS.logOf(entityType)).thenApply(Positions::isOpen);
     }
 
     /**
@@ -155,7 +181,7 @@ public final class Positions {
     }
 
     private CompletableFuture<Void> stopAfterImport(String entityType, List<String> consumers, List<String> restored) {
-        return store.head(IMPORTS + entityType).thenCompose(head -> {
+        return store.head(DataKind.IMPORTS.logOf(entityType)).thenCompose(head -> {
             if (!isOpen(head)) return CompletableFuture.completedFuture(null);
             return store.consumersOf(entityType)
                     .thenCompose(
@@ -192,7 +218,7 @@ public final class Positions {
 
     private static CompletableFuture<Boolean> mark(Logs logs, String entityType, long head) {
         return logs.append(
-                IMPORTS + entityType,
+                DataKind.IMPORTS.logOf(entityType),
                 head,
                 List.of(Logs.event(ImportMark.getDefaultInstance()).build()));
     }

@@ -1,23 +1,22 @@
 /**
- * Removes old data of the entity types that have the option {@code keep} or {@code expire_after}.
+ * Removes stored data: of deleted entities, what entities have erased, and what is older than their option {@code keep}.
  *
- * <p><b>Events</b> are removed only up to an event that contains the state, a checkpoint. Snapshots never replace them: they are a cache that
- * depends on the code. The checkpoint must be older than {@code keep}, all consumers must have handled it, and all backups and standbys must have the
- * events before it. An idle entity is asked to store an event for this purpose.
- *
- * <p><b>Outcomes</b> go with their events, so a retry could be executed again. These writes precede a removal, and readers look for them after the outcome:
+ * <p>All {@linkplain dev.parvi.core.logs.RemovalReason reasons} take the same steps, which {@code Remover} has in this order:
  *
  * <ol>
- *   <li>the {@link dev.parvi.core.positions.HandledMarks marks} of the consumers that have sent the commands, when they are done with them;
- *   <li>the {@link dev.parvi.core.outcomes.RemovedKeys digests} of the keys that have no time;
- *   <li>the latest time of the other keys, in the {@link dev.parvi.core.outcomes.RemovalLog}. The entity refuses unknown keys up to this time.
+ *   <li>The {@linkplain dev.parvi.core.logs.DataKind catalogue} names the logs of the entity, and a {@code RemovalPlan} says how much of each goes.
+ *       Events go only before one that contains the state; snapshots never replace them, because they depend on the code. Consumers must have handled
+ *       that event, and those that have sent the commands must be done with the replies.
+ *   <li>Every running export, backup and standby must have the data ({@link dev.parvi.core.removal.Copies}).
+ *   <li>{@code Remains} stores what a retry needs of the outcomes, so that it is not executed again.
+ *   <li>Consumers and copies are read again, and the starts of the logs are erased.
  * </ol>
  *
- * <p>Each step can be repeated, and is fenced or only adds. So a pass may stop at any point, and two may run at the same time. Clocks decide
- * only when data goes, never whether a command is executed.
+ * <p>The {@link dev.parvi.core.removal.Purger} finds deletions and erasures in the feed. A {@link dev.parvi.core.removal.RetentionPass} lists the logs
+ * of a type, and {@link dev.parvi.core.removal.Aging} finds what is old. It also asks an idle entity to store an event with its state, or to expire.
+ * An expiry is a checkpoint of the initial state at which the entity forgets its past, so the purger treats it like an erasure.
  *
- * <p><b>Expiry</b> is a command with an expected revision. Its event is a checkpoint of the initial state at which the entity forgets its past, and
- * the {@link dev.parvi.core.removal.Purger} then treats it like an erasure.
+ * <p>Clocks decide only when data goes, never whether a command is executed.
  */
 @NullMarked
 package dev.parvi.core.removal;

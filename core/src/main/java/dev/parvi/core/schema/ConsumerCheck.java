@@ -16,7 +16,9 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -34,6 +36,8 @@ public final class ConsumerCheck {
     private final List<DeclaredConsumer> added;
 
     private final boolean hasPositions;
+
+    private final Set<String> former = new TreeSet<>();
 
     /**
      * Reads the consumers of the store.
@@ -68,6 +72,9 @@ public final class ConsumerCheck {
             for (var name : StoredConsumers.withPositions(store))
                 stored.putIfAbsent(
                         name, DeclaredConsumer.newBuilder().setName(name).build());
+        former.addAll(catalog.message().getFormerList());
+        // An earlier release may have restored their steps without their names.
+        former.addAll(removed);
         stored.keySet().removeAll(removed);
     }
 
@@ -198,6 +205,7 @@ public final class ConsumerCheck {
         var next = ConsumerCatalog.newBuilder()
                 .addAllConsumers(all())
                 .addAllReleases(releases)
+                .addAllFormer(former)
                 .setHasPositions(hasPositions)
                 .build();
         return next.equals(catalog.message()) || catalog.replace(store, next);

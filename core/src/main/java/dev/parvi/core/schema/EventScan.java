@@ -1,5 +1,6 @@
 package dev.parvi.core.schema;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.schema.SchemaCheck.Problem;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.OwnEvents;
@@ -22,8 +23,6 @@ import java.util.function.Function;
 
 /** Searches the stored events and outcomes of an entity type for those that a release would misread. */
 final class EventScan {
-    /** The start of the ids under which outcomes without events are stored. */
-    private static final String OUTCOMES = ".outcomes/";
 
     private static final int PAGE = 1_000;
     /** A search may take hours, so a short failure of the store must not end it. */
@@ -51,11 +50,23 @@ final class EventScan {
                         !OwnEvents.isOwn(event) && change.concerns().test(event.getType(), event.getPayload()));
     }
 
+    /** Returns the changes that affect a checkpoint. Searches all events if necessary. */
+    List<Problem> affectedStates(Collection<SchemaChange> changes) {
+        return affected(
+                List.of(""),
+                changes,
+                (change, event) -> event.hasCheckpoint()
+                        && change.concerns()
+                                .test(
+                                        event.getCheckpoint().getType(),
+                                        event.getCheckpoint().getState()));
+    }
+
     /** Returns the changes that affect an outcome. Searches all events if necessary. */
     List<Problem> affectedOutcomes(
             Collection<SchemaChange> changes, BiPredicate<SchemaChange, OutcomeRecord> concerns) {
         return affected(
-                List.of("", OUTCOMES),
+                List.of("", DataKind.OUTCOMES.prefix()),
                 changes,
                 (change, event) -> event.hasOutcome() && concerns.test(change, event.getOutcome()));
     }

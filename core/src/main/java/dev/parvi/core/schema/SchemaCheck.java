@@ -1,12 +1,13 @@
 package dev.parvi.core.schema;
 
-import dev.parvi.core.removal.RetentionPass;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.EntityType;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.SchemaCatalog;
 import dev.parvi.protobuf.schema.EventSchemas;
+import dev.parvi.protobuf.schema.SchemaChange;
 import dev.parvi.protobuf.schema.SchemaComparison;
 import dev.parvi.protobuf.schema.StoredData;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** One comparison of the events in a store with the entity types of a release. Blocks until the store responds; throws {@link UnusableStore} if it fails. */
 public final class SchemaCheck {
@@ -96,10 +98,14 @@ public final class SchemaCheck {
         var scan = new EventScan(store, type, max);
         var problems = new ArrayList<>(scan.affected(compare(type).changesAtStart()));
         if (problems.isEmpty() && !isComplete(before)) problems.addAll(scan.undeclared(undeclaredMax));
-        // A checkpoint may be all that is left of an entity, so these changes are refused without a search.
-        for (var change :
-                compareState(type).map(SchemaComparison::changesAtStart).orElse(List.of()))
+        var changes = compareState(type).map(SchemaComparison::changesAtStart).orElse(List.of()).stream()
+                .collect(Collectors.groupingBy(change -> change.kind() == SchemaChange.Kind.DROPPED));
+        // A checkpoint may be all that is left of an entity, so a misread one is refused without a search.
+        for (var change : changes.getOrDefault(false, List.of()))
             problems.add(new Problem("Stored states", type.name(), change.toString(), ""));
+        if (problems.size() < max)
+            for (var found : scan.affectedStates(changes.getOrDefault(true, List.of())))
+                problems.add(new Problem("Stored states", type.name(), found.what(), found.example()));
         if (hasLostRetention(type))
             problems.add(new Problem(
                     "Stored states",
@@ -115,7 +121,7 @@ public final class SchemaCheck {
     private boolean hasLostRetention(EntityType<?, ?> type) {
         return !type.retention().isDeclared()
                 && stored.containsKey(EventSchemas.nameOfState(type.name()))
-                && StoreReads.get(store.head(RetentionPass.logOf(type.name()))) > 0;
+                && StoreReads.get(store.head(DataKind.RETENTION_PASSES.logOf(type.name()))) > 0;
     }
 
     /** Checkpoints remain if a type loses its retention. */

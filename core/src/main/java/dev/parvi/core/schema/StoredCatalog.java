@@ -1,6 +1,7 @@
 package dev.parvi.core.schema;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.protobuf.DeclaredConsumer;
@@ -8,7 +9,9 @@ import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.RpcCatalog;
 import dev.parvi.protobuf.SchemaCatalog;
+import java.util.Collection;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -20,11 +23,11 @@ public final class StoredCatalog {
     private StoredCatalog() {}
 
     static CompletableFuture<StoredMessage<SchemaCatalog>> schemas(EventStore store) {
-        return StoredMessage.read(store, EventStore.SCHEMAS, SchemaCatalog.getDefaultInstance());
+        return StoredMessage.read(store, DataKind.SCHEMAS.prefix(), SchemaCatalog.getDefaultInstance());
     }
 
     static CompletableFuture<StoredMessage<RpcCatalog>> rpcs(EventStore store) {
-        return StoredMessage.read(store, EventStore.RPCS, RpcCatalog.getDefaultInstance());
+        return StoredMessage.read(store, DataKind.RPCS.prefix(), RpcCatalog.getDefaultInstance());
     }
 
     /** Returns a header with the catalog of the store. Does not block. */
@@ -75,6 +78,16 @@ public final class StoredCatalog {
         update(target, () -> schemas(target), own -> header.getSchemas());
         update(target, () -> rpcs(target), own -> header.getRpcs());
         update(target, () -> StoredConsumers.read(target), own -> header.getConsumers());
+    }
+
+    /** Records that a copy has brought steps of these consumers. The catalog of its source lacks those that were removed. */
+    public static void addWriters(EventStore target, Collection<String> consumers) {
+        update(target, () -> StoredConsumers.read(target), own -> {
+            var unknown = new TreeSet<>(consumers);
+            own.getConsumersList().forEach(consumer -> unknown.remove(consumer.getName()));
+            own.getFormerList().forEach(unknown::remove);
+            return own.toBuilder().addAllFormer(unknown).build();
+        });
     }
 
     private static <T> List<T> others(List<T> exported, List<T> own, Function<T, ?> key) {

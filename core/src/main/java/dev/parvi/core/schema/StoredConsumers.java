@@ -1,5 +1,6 @@
 package dev.parvi.core.schema;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
@@ -30,16 +31,30 @@ public final class StoredConsumers {
                         .toList());
     }
 
+    /** Returns the consumers that may have had events of this type. The store keeps each version of the catalog. Does not block. */
+    public static CompletableFuture<List<String>> everOf(EventStore store, String entityType) {
+        var names = new TreeSet<String>();
+        var log = DataKind.CONSUMERS.prefix();
+        return store.replay(log, 1, Long.MAX_VALUE, Long.MAX_VALUE, stored -> {
+                    var catalog = new Logs.Entry(log, stored.revision(), StoredEvents.require(stored))
+                            .payload(ConsumerCatalog.getDefaultInstance());
+                    names.addAll(catalog.getFormerList());
+                    for (var consumer : catalog.getConsumersList())
+                        if (consumer.getEntityType().equals(entityType)) names.add(consumer.getName());
+                })
+                .thenApply(done -> List.copyOf(names));
+    }
+
     static CompletableFuture<StoredMessage<ConsumerCatalog>> read(EventStore store) {
-        return StoredMessage.read(store, EventStore.CONSUMER_CATALOG, ConsumerCatalog.getDefaultInstance());
+        return StoredMessage.read(store, DataKind.CONSUMERS.prefix(), ConsumerCatalog.getDefaultInstance());
     }
 
     /** Returns the id of the position of a worker. It is also the owner of its timers. */
     static String position(String consumer, int worker) {
-        return EventStore.CONSUMERS + consumer + "/" + PositionLog.slicesOf(worker);
+        return DataKind.POSITIONS.prefix() + consumer + "/" + PositionLog.slicesOf(worker);
     }
 
-    static boolean hasPosition(EventStore store, String consumer) {
+    public static boolean hasPosition(EventStore store, String consumer) {
         return Workers.quarters().stream()
                 .anyMatch(quarter -> StoreReads.get(store.head(position(consumer, quarter))) > 0);
     }
@@ -59,7 +74,7 @@ public final class StoredConsumers {
 
     /** Returns whether a single page shows that no consumer has a position. On Cassandra, this needs a store that is almost empty. */
     static boolean hasSurelyNoPositions(EventStore store) {
-        var page = StoreReads.get(store.entities(EventStore.CONSUMERS, "", PAGE));
+        var page = StoreReads.get(store.entities(DataKind.POSITIONS.prefix(), "", PAGE));
         return page.entities().isEmpty() && page.next().isEmpty();
     }
 
@@ -69,10 +84,10 @@ public final class StoredConsumers {
         var progress = new ScanProgress("Searching all entities for the positions of consumers, in pages of " + PAGE);
         var cursor = "";
         do {
-            var page = StoreReads.get(store.entities(EventStore.CONSUMERS, cursor, PAGE));
+            var page = StoreReads.get(store.entities(DataKind.POSITIONS.prefix(), cursor, PAGE));
             for (var position : page.entities()) {
-                var id = position.entity().substring(EventStore.CONSUMERS.length());
-                if (!id.startsWith(".") && id.contains("/")) names.add(id.substring(0, id.lastIndexOf('/')));
+                var id = position.entity().substring(DataKind.POSITIONS.prefix().length());
+                if (!DataKind.isReserved(id) && id.contains("/")) names.add(id.substring(0, id.lastIndexOf('/')));
             }
             progress.add(1);
             cursor = page.next();

@@ -2,6 +2,7 @@ package dev.parvi.core.schema;
 
 import com.google.protobuf.ByteString;
 import dev.parvi.core.fingerprint.Fingerprint;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.persistence.EventStore;
@@ -29,7 +30,7 @@ public final class StoredIndexes {
 
     /** Reads the latest state. */
     public static CompletableFuture<StoredIndexes> read(EventStore store) {
-        return StoredMessage.read(store, EventStore.INDEXES, IndexCatalog.getDefaultInstance())
+        return StoredMessage.read(store, DataKind.INDEXES.prefix(), IndexCatalog.getDefaultInstance())
                 .thenApply(StoredIndexes::new);
     }
 

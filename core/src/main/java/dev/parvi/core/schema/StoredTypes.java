@@ -1,5 +1,6 @@
 package dev.parvi.core.schema;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EntityListing.EntityExtent;
@@ -74,7 +75,7 @@ final class StoredTypes {
 
     /** Returns an empty string for the entities of Parvi itself, and for other persistent actors. */
     private static String type(String entity) {
-        return entity.startsWith(".") ? "" : EntityName.parse(entity).type();
+        return DataKind.isEntity(entity) ? EntityName.parse(entity).type() : "";
     }
 
     /** Returns the name of the message in the first event, if there is one and an entity of Parvi has stored it. */

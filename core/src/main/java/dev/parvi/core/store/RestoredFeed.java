@@ -1,5 +1,6 @@
 package dev.parvi.core.store;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
@@ -21,7 +22,7 @@ import java.util.stream.IntStream;
  * worker's cursor passes through this list, and then continues in the feed after the copied events.
  */
 public final class RestoredFeed {
-    private static final String LOGS = PositionLog.PREFIX + ".backlog/";
+
     private static final String PREFIX = "backlog:";
     private static final char END = '|';
     private static final int RANGES_EACH = 200;
@@ -31,7 +32,8 @@ public final class RestoredFeed {
 
     /** Returns the name of the log for a worker. */
     public static String logOf(PositionLog worker) {
-        return LOGS + worker.name().substring(PositionLog.PREFIX.length());
+        return DataKind.BACKLOGS.logOf(
+                worker.name().substring(DataKind.POSITIONS.prefix().length()));
     }
 
     /** Returns the events of the log for these ranges. */

@@ -1,5 +1,6 @@
 package dev.parvi.core.store;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.schema.StoredConsumers;
@@ -95,7 +96,8 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     @Override
     public CompletableFuture<Void> erase(String log, long revision) {
         // A listing shows the removal as soon as it has begun, so the snapshots go first.
-        var snapshots = log.startsWith(".") ? Futures.done() : store.deleteSnapshots(log, SnapshotRange.upTo(revision));
+        var snapshots =
+                DataKind.isEntity(log) ? store.deleteSnapshots(log, SnapshotRange.upTo(revision)) : Futures.done();
         return snapshots.thenCompose(done -> store.deleteTo(log, revision));
     }
 
@@ -180,5 +182,18 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     @Override
     public CompletableFuture<List<String>> consumersOf(String entityType) {
         return StoredConsumers.of(store, entityType);
+    }
+
+    @Override
+    public CompletableFuture<List<String>> writersOf(String entityType) {
+        return StoredConsumers.everOf(store, entityType);
+    }
+
+    @Override
+    public CompletableFuture<List<List<Entry>>> prefetch(List<Range> ranges) {
+        return store.prefetch(ranges)
+                .thenApply(found -> found.stream()
+                        .map(events -> events.stream().map(StoreAdapter::entry).toList())
+                        .toList());
     }
 }

@@ -3,7 +3,7 @@ package dev.parvi.core.workers;
 import com.google.protobuf.CodedOutputStream;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -51,7 +51,7 @@ final class EventsAhead {
     /** Returns the stored revision of the entity's last early event, or 0. */
     long lastOf(String entity) {
         var taken = byEntity.get(entity);
-        return taken == null ? 0 : Generations.stored(taken.last);
+        return taken == null ? 0 : new ShownRevision(taken.last).place();
     }
 
     /** A damaged event has no generation. */
@@ -59,7 +59,7 @@ final class EventsAhead {
         var taken = byEntity.get(event.log());
         return taken != null
                 && event.shownRevision() <= taken.last
-                && event.revision() <= Generations.stored(taken.last);
+                && event.revision() <= new ShownRevision(taken.last).place();
     }
 
     /** Takes an event that the cursor passes. */

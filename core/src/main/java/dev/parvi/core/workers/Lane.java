@@ -21,8 +21,6 @@ final class Lane {
 
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Retry.PAUSE_MAX;
-    private static final Duration PURGE_PAUSE_MAX = Duration.ofSeconds(30);
-    private static final int FAILURE_LENGTH_MAX = 500;
 
     private static final long UNKNOWN = Long.MAX_VALUE;
 
@@ -41,7 +39,6 @@ final class Lane {
     private String failure = "";
     private boolean isForced;
     private boolean asksAgain;
-    private long delayedUntil;
 
     /** What a lane waits for. */
     sealed interface State {}
@@ -99,16 +96,9 @@ final class Lane {
         state = other;
     }
 
-    /** Makes no attempt during this time, whatever the clock does. */
-    void delay(Duration pause, String reason, Tick now) {
-        delayedUntil = now.after(pause);
-        if (attempts == 0) failure = reason;
-        if (state instanceof Ready) state = new Failed(now.millis() + pause.toMillis());
-    }
-
     /** Returns whether it is time for the next attempt. One that a wrong clock has planned is made now. */
     boolean isDue(Tick now) {
-        if (!(state instanceof Failed failed) || failed.retryMillis == 0 || delayedUntil > now.uptime()) return false;
+        if (!(state instanceof Failed failed) || failed.retryMillis == 0) return false;
         return failed.retryMillis <= now.millis() || failed.retryMillis > now.millis() + PAUSE_MAX.toMillis();
     }
 
@@ -183,16 +173,13 @@ final class Lane {
         asksAgain = false;
     }
 
-    /** @param isPurge a purge waits for other consumers, so it is tried more often, and for longer than a day */
-    void onFailed(Throwable cause, boolean isPurge, Tick now) {
+    void onFailed(Throwable cause, Tick now) {
         events.clear();
         attempts++;
-        var text = cause.toString();
-        failure = text.substring(0, Math.min(text.length(), FAILURE_LENGTH_MAX));
-        var pause = cause instanceof NextAttempt step
-                ? step.pause()
-                : RetryPolicy.pause(attempts, PAUSE_MIN, isPurge ? PURGE_PAUSE_MAX : PAUSE_MAX);
-        var isRetried = attempts < ATTEMPTS_MAX || isPurge || cause instanceof NextAttempt;
+        failure = Positions.failureOf(cause);
+        var pause =
+                cause instanceof NextAttempt step ? step.pause() : RetryPolicy.pause(attempts, PAUSE_MIN, PAUSE_MAX);
+        var isRetried = attempts < ATTEMPTS_MAX || cause instanceof NextAttempt;
         state = new Failed(isRetried ? now.millis() + pause.toMillis() : 0);
     }
 }

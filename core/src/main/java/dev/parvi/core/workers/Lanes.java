@@ -7,7 +7,6 @@ import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
-import dev.parvi.core.removal.Purger;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.BoundedMaps;
@@ -37,9 +36,6 @@ final class Lanes {
 
     /** This many deliveries that wait for unavailable entities do not count against the limit of the host. */
     private static final int STALLED_MAX = 2_000;
-
-    /** A purge usually waits for a few attempts. */
-    private static final int PURGE_ATTEMPTS_USUAL = 3;
 
     private final WorkerHost host;
     private final EventConsumer<?> consumer;
@@ -79,43 +75,32 @@ final class Lanes {
         this.onTimers = onTimers;
         this.states = new PastStates(host);
         this.ahead = new EventsAhead(position.getAheadMap(), now);
-        for (var held : position.getHeldList()) add(new Lane(held), now);
+        for (var held : position.getHeldList()) add(new Lane(held));
         for (var refused : position.getRefusedList()) earlierRejections.put(refused.getIdempotencyKey(), refused);
     }
 
-    private Lane add(Lane lane, Tick now) {
+    private Lane add(Lane lane) {
         all.put(lane.entity(), lane);
-        // The first pass over a store may find a tombstone before it is in the feed of the other consumers, where a
-        // purge looks for it.
-        if (consumer instanceof Purger && !lane.isForced()) {
-            lane.delay(
-                    DeliveryStore.FEED_DELAY_MAX,
-                    "the purge waits until all consumers can have received the deletion",
-                    now);
-            hasChanged = true;
-        }
+
         if (lane.state() instanceof Lane.Ready) (lane.attempts() == 0 ? ready : retried).add(lane);
         return lane;
     }
 
     /** Takes the events of a page. A damaged event is read from the history, so that it fails there after the events before it. */
-    void offer(DeliveryStore.Page page, Tick now) {
+    void offer(DeliveryStore.Page page) {
         ofPage.clear();
         if (page.events().isEmpty() && page.damaged().isEmpty()) return;
-        hasChanged |= !(consumer instanceof Purger);
+        hasChanged = true;
         ready.forEach(Lane::forget);
         active.forEach(Lane::forget);
         var firstDamaged = new HashMap<String, Long>();
         for (var event : page.damaged()) if (isNew(event)) firstDamaged.merge(event.log(), event.revision(), Math::min);
         for (var event : page.events())
             if (isNew(event))
-                lane(
-                                event.log(),
-                                Math.min(event.revision(), firstDamaged.getOrDefault(event.log(), Long.MAX_VALUE)),
-                                now)
+                lane(event.log(), Math.min(event.revision(), firstDamaged.getOrDefault(event.log(), Long.MAX_VALUE)))
                         .offer(event);
         for (var event : page.damaged())
-            if (isNew(event)) lane(event.log(), event.revision(), now).extendTo(event.revision());
+            if (isNew(event)) lane(event.log(), event.revision()).extendTo(event.revision());
         page.events().forEach(ahead::onFed);
         page.damaged().forEach(ahead::onFed);
     }
@@ -125,7 +110,7 @@ final class Lanes {
         var unhandled = events.stream().filter(this::isNew).toList();
         if (unhandled.isEmpty()) return;
         var first = unhandled.get(0);
-        unhandled.forEach(add(new Lane(first.log(), first.revision()), now)::offer);
+        unhandled.forEach(add(new Lane(first.log(), first.revision()))::offer);
         ahead.add(unhandled.get(unhandled.size() - 1), now);
         host.wake();
     }
@@ -133,14 +118,14 @@ final class Lanes {
     /** An event that was taken early counts as handled from now on, unless its lane says otherwise. */
     private boolean isNew(Logs.Entry event) {
         if (ahead.contains(event)) handled.merge(event.log(), event.revision(), Math::max);
-        return event.revision() > handled.getOrDefault(event.log(), 0L) && Purger.concerns(consumer, event);
+        return event.revision() > handled.getOrDefault(event.log(), 0L);
     }
 
-    private Lane lane(String entity, long first, Tick now) {
+    private Lane lane(String entity, long first) {
         var lane = all.get(entity);
         if (lane == null) {
-            lane = add(new Lane(entity, first), now);
-            if (lane.state() instanceof Lane.Ready) ofPage.add(lane);
+            lane = add(new Lane(entity, first));
+            ofPage.add(lane);
         }
         return lane;
     }
@@ -246,10 +231,9 @@ final class Lanes {
         if (failure != null) {
             var event = lane.first();
             var shown = event == null ? lane.next() : event.shownRevision();
-            lane.onFailed(failure, consumer instanceof Purger, now);
-            if (isHeld(lane))
-                host.observer()
-                        .onFailed(lane.toStored().toBuilder().setRevision(shown).build(), failure);
+            lane.onFailed(failure, now);
+            host.observer()
+                    .onFailed(lane.toStored().toBuilder().setRevision(shown).build(), failure);
         } else if (lane.isEmpty()) {
             all.remove(lane.entity());
             handled.put(lane.entity(), lane.next() - 1);
@@ -259,13 +243,9 @@ final class Lanes {
         }
     }
 
-    private boolean isHeld(Lane lane) {
-        return lane.attempts() > (consumer instanceof Purger ? PURGE_ATTEMPTS_USUAL : 0);
-    }
-
     /** Returns the number of entities that wait because an event has failed. */
     int heldCount() {
-        return (int) all.values().stream().filter(this::isHeld).count();
+        return (int) all.values().stream().filter(lane -> lane.attempts() > 0).count();
     }
 
     int size() {

@@ -4,10 +4,10 @@ import dev.parvi.core.delivery.Delivery;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.delivery.WorkerHost.Observer.Part;
+import dev.parvi.core.delivery.WorkerLoop;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
-import dev.parvi.core.removal.Purger;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.Failures;
@@ -25,13 +25,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers its {@linkplain dev.parvi.core.positions.Workers share} of the events of one consumer, and sends the commands of their timers. Call {@link #advance} from one thread at a time: at the
- * start, at the time that it returns, and whenever the host is woken.
+ * Delivers its {@linkplain dev.parvi.core.positions.Workers share} of the events of one consumer, and sends the commands of their timers.
  *
  * <p>The worker repeats one cycle: read a page, wait for its deliveries, store the changes of timers, store the position. At any time it waits for
  * one step of this cycle. Deliveries and timers continue during all of them.
  */
-public final class Worker {
+public final class Worker implements WorkerLoop {
     /** The number of entities whose hints may wait. Further ones are left to the feed. */
     public static final int HINTS_MAX = 1_000;
 
@@ -57,11 +56,6 @@ public final class Worker {
 
     /** Each position repeats the early events of several seconds, so these delay the next one more, by up to a second. */
     private static final int AHEAD_BYTES_PER_MILLI = 128;
-
-    /** Further held entities are stored with the start of their failure only. */
-    private static final int FAILURES_MAX = 100;
-
-    private static final int SHORT_FAILURE_LENGTH = 40;
 
     private final EventConsumer<?> consumer;
     private final int number;
@@ -96,7 +90,7 @@ public final class Worker {
     /** For the deliveries of a page, or for those that are running before the worker ends. */
     private record Deliveries(long until, Consumer<Tick> then) implements Step {}
 
-    /** Does everything that is possible now. Returns the uptime of the next call that is needed. */
+    @Override
     public long advance(Tick now) {
         var next = Tick.NEVER;
         try {
@@ -112,7 +106,7 @@ public final class Worker {
         }
     }
 
-    /** Continues from the stored position after a pause. Returns the uptime of the next call of {@link #advance}. */
+    @Override
     public long restart(Throwable failure, Tick now) {
         if (!isStopping)
             host.observer()
@@ -142,11 +136,7 @@ public final class Worker {
         return now.uptime();
     }
 
-    /**
-     * Takes the news that events for this worker were stored. Call {@link #advance} afterwards.
-     *
-     * @param revisions by entity, the stored revision of an event whose append was acknowledged; any may be missing
-     */
+    @Override
     public void hint(Map<String, Long> revisions, Tick now) {
         if (run == null) return;
         run.polling.onHint(now);
@@ -154,12 +144,12 @@ public final class Worker {
         if (run.deliversEarly) revisions.forEach((entity, revision) -> early.onHint(entity, revision, now));
     }
 
-    /** Ends the worker after the events that it is delivering. Call {@link #advance} until {@link #hasEnded}. */
+    @Override
     public void stop() {
         isStopping = true;
     }
 
-    /** Returns whether the worker has stopped, and no delivery of it is running. */
+    @Override
     public boolean hasEnded() {
         return hasEnded && outdated.isEmpty();
     }
@@ -222,10 +212,9 @@ public final class Worker {
         private final Polling polling;
         private final EarlyReads early;
 
-        /** A purge must wait for the feed, and the mark of a transactional consumer covers only the cursor and the held events. */
-        private final boolean deliversEarly = !host.store().isFeedPrompt()
-                && !(consumer instanceof Purger)
-                && !(consumer instanceof TransactionalConsumer);
+        /** The mark of a transactional consumer covers only the cursor and the held events. */
+        private final boolean deliversEarly =
+                !host.store().isFeedPrompt() && !(consumer instanceof TransactionalConsumer);
 
         private final Positions positions = new Positions(host.store());
         private final String type = consumer.type().name();
@@ -245,7 +234,7 @@ public final class Worker {
             storedAt = now.uptime();
             checkedAt = now.uptime();
             lanes = new Lanes(host, session.consumer(), stored, outdated, this::onTimers, now);
-            polling = new Polling(host.store().isFeedPrompt() && !(consumer instanceof Purger), now);
+            polling = new Polling(host.store().isFeedPrompt(), now);
             early = new EarlyReads(host, type, lanes);
             timers = new DueTimers(host, consumer.name(), log, lanes, now);
             host.observer().onHeld(lanes.heldCount());
@@ -286,7 +275,7 @@ public final class Worker {
         private CompletableFuture<Consumer<Tick>> page(Tick begun) {
             return host.store()
                     .feed(number, type, cursor, PAGE)
-                    .thenCompose(page -> (page.events().isEmpty() || consumer instanceof Purger
+                    .thenCompose(page -> (page.events().isEmpty()
                                     ? CompletableFuture.completedFuture(false)
                                     : positions.isImported(type))
                             .<Consumer<Tick>>thenApply(
@@ -298,14 +287,11 @@ public final class Worker {
 
         /** The stop is stored, because a cursor beyond the end of a restored store would become valid again as it grows. */
         private void onLost(DeliveryStore.CursorLost lost) {
-            var position = consumer instanceof Purger
-                    ? stored.toBuilder().clearCursor()
-                    : stored.toBuilder().setStopped(Positions.lost(lost));
-            await(log.write(position.build()), (any, now) -> load(now));
+            await(log.write(stored.toBuilder().setStopped(Positions.lost(lost)).build()), (any, now) -> load(now));
         }
 
         private void onPage(DeliveryStore.Page page, Tick begun, Tick now) {
-            lanes.offer(page, now);
+            lanes.offer(page);
             polling.onPage(page, now);
             cursor = page.next();
             isCursorValid = true;
@@ -369,21 +355,11 @@ public final class Worker {
         }
 
         private ConsumerPosition.Builder position(List<HeldEntity> held) {
-            var position = ConsumerPosition.newBuilder()
+            return ConsumerPosition.newBuilder()
                     .setCursor(cursor)
                     .addAllRefused(lanes.earlierRejections())
-                    .putAllAhead(lanes.ahead().toStored());
-            var failures = 0;
-            for (var each : held) {
-                var isCut = each.getFailure().length() > SHORT_FAILURE_LENGTH && ++failures > FAILURES_MAX;
-                position.addHeld(
-                        isCut
-                                ? each.toBuilder()
-                                        .setFailure(each.getFailure().substring(0, SHORT_FAILURE_LENGTH - 1) + "…")
-                                        .build()
-                                : each);
-            }
-            return position;
+                    .putAllAhead(lanes.ahead().toStored())
+                    .addAllHeld(Positions.shortened(held));
         }
 
         private CompletableFuture<TopicMark> mark(List<HeldEntity> held) {

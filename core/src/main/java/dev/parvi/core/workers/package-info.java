@@ -29,8 +29,6 @@
  * dev.parvi.core.positions.Positions}). A {@link dev.parvi.core.workers.TransactionalConsumer} also fences the events that it handles.
  *
  * <p><b>Timers</b> ({@code DueTimers}) are sent when the events that their entity has at the due time are handled, because one may cancel them.
- *
- * <p><b>Deletions.</b> A built-in consumer, the {@link dev.parvi.core.removal.Purger}, holds a tombstone until no other consumer needs the data.
  */
 @NullMarked
 package dev.parvi.core.workers;

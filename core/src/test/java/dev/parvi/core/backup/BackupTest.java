@@ -420,7 +420,9 @@ final class BackupTest {
         var logs = new StoreAdapter(source);
         Standby.begin(source, target, "memory:", "");
         follow();
-        assertThat(Copies.read(logs).join()).as("before a type has retention").hasSize(1);
+        assertThat(Copies.read(logs).join().times())
+                .as("before a type has retention")
+                .hasSize(1);
         var state = EventSchemas.ofState("a", Empty.getDescriptor());
         StoredCatalog.add(
                 source,
@@ -435,7 +437,7 @@ final class BackupTest {
             cut(backup);
         }
 
-        var copies = Copies.read(logs).join();
+        var copies = Copies.read(logs).join().times();
         assertThat(copies).hasSize(2).containsEntry("backup:" + place(), now.toEpochMilli());
         assertThat(copies.values()).contains(now.minusSeconds(12).toEpochMilli());
     }

@@ -327,19 +327,24 @@ final class BackupUpkeepTest {
     @Test
     void one_backup_is_one_copy_under_any_name(@TempDir Path elsewhere) throws IOException {
         var logs = new StoreAdapter(source);
-        Copies.record(logs, "backup:./" + folder.getFileName(), now).join();
-        Copies.record(logs, "backup:/another", now.minus(Duration.ofDays(30))).join();
+        Copies.change(
+                        logs,
+                        (copies, revision) -> copies.putMillis("backup:./" + folder.getFileName(), now.toEpochMilli())
+                                .putMillis(
+                                        "backup:/another",
+                                        now.minus(Duration.ofDays(30)).toEpochMilli()))
+                .join();
         try (var backup = backup(DEFAULTS)) {
             write(backup, 1, Duration.ofSeconds(1));
         }
-        assertThat(Copies.read(logs).join()).containsOnlyKeys("backup:/another", "backup:" + folder);
+        assertThat(Copies.read(logs).join().times()).containsOnlyKeys("backup:/another", "backup:" + folder);
 
         Files.move(fileOf(1), elsewhere.resolve(BackupPlace.nameOf(1)));
         var moved = BackupPlace.open(elsewhere.toString(), ConfigFactory.empty());
         try (var backup = new Backup(source, moved, DEFAULTS, Progress.silent(), () -> now)) {
             write(backup, 1, Duration.ofSeconds(1));
         }
-        assertThat(Copies.read(logs).join()).containsOnlyKeys("backup:/another", "backup:" + elsewhere);
+        assertThat(Copies.read(logs).join().times()).containsOnlyKeys("backup:/another", "backup:" + elsewhere);
     }
 
     @Test

@@ -61,8 +61,13 @@ final class StoredStateTest {
         start(forever);
         assertThat(start(type("", 1))).isEmpty();
 
-        new RetentionPass(new RetentionPass.Setting(
-                        new StoreAdapter(store), command -> new CompletableFuture<>(), forever, () -> START))
+        RetentionPass.of(new RetentionPass.Setting(
+                        new StoreAdapter(store),
+                        command -> new CompletableFuture<>(),
+                        forever,
+                        forever.retention(),
+                        () -> START))
+                .get(0)
                 .step()
                 .join();
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
@@ -31,7 +32,10 @@ class DivisionTest {
         SOURCES.forEach(id -> node.add(id, 1));
         node.start().pass(1).reset(false).stop();
 
-        assertThat(node.events.entities(EventStore.CONSUMERS, "", 100).join().entities())
+        assertThat(node.events
+                        .entities(DataKind.POSITIONS.prefix(), "", 100)
+                        .join()
+                        .entities())
                 .extracting(EventStore.EntityExtent::entity)
                 .containsExactlyInAnyOrder(
                         ".consumer/steps/0-3", ".consumer/steps/4-7", ".consumer/steps/8-11", ".consumer/steps/12-15");

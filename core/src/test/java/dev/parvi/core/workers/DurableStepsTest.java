@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Positions.Resolution;
-import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EventContext;
-import dev.parvi.entity.Ledger;
 import dev.parvi.entity.LedgerCommands;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
@@ -242,7 +240,7 @@ class DurableStepsTest {
     @Test
     void results_are_purged_with_their_entity() {
         charge(node, Retry.times(1), context -> () -> 70L);
-        node.add("s", 1).start().start(new Purger<>(Ledger.TYPE, node.store)).pass(1);
+        node.add("s", 1).start().startPurger().pass(1);
         assertThat(node.store.read(".steps/steps/ledger/s", 1, 9, 9).join()).isNotEmpty();
 
         node.ask(deletion("s", ""));

@@ -14,9 +14,7 @@ import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Positions.Resolution;
-import dev.parvi.core.removal.Purger;
-import dev.parvi.entity.Ledger;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.HeldEntity;
 import java.io.ByteArrayInputStream;
@@ -211,7 +209,8 @@ class EarlyDeliveryTest {
         node.start();
         passFeed();
 
-        assertThat(node.received).containsExactly("s1/1", "s1/" + Generations.shown(2, 500_000));
+        assertThat(node.received)
+                .containsExactly("s1/1", "s1/" + ShownRevision.of(2, 500_000).value());
     }
 
     /** Release {@code ea1f349} stores the cursor and the held entities of a position, but not its early events. */
@@ -237,7 +236,7 @@ class EarlyDeliveryTest {
 
     @Test
     void a_deleted_entity_is_purged_only_after_the_feed_and_a_late_hint_repeats_nothing() {
-        node.start().start(new Purger<>(Ledger.TYPE, node.store)).add("s1", 1).ask(deletion("s1", ""));
+        node.start().startPurger().add("s1", 1).ask(deletion("s1", ""));
         var delivered = List.copyOf(node.hint("s1").pass(30).received);
         assertThat(delivered).startsWith("s1/1");
         assertThat(node.store.read("ledger/s1", 1, 2, 2).join()).hasSize(2);

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the removal of deleted entities. */
 class PurgeTest {
-    private static final String PURGER = Purger.nameOf(Ledger.TYPE);
+    private static final String PURGER = Purger.nameOf(Ledger.TYPE.name());
 
     private final VirtualNode node = new VirtualNode();
 
@@ -39,7 +39,7 @@ class PurgeTest {
     void events_are_purged_only_after_the_consumer_has_handled_them() {
         node.reactions.put("s/1", context -> send(context, "a", "Add", 70));
         node.start().kill().add("s", 1).ask(deletion("s", ""));
-        node.start(purger()).pass(12);
+        node.startPurger().pass(12);
         assertThat(history("ledger/s")).hasSize(2);
         assertThat(reason())
                 .isEqualTo("the purge waits for the consumer steps, which has not handled revision 1 of ledger/s");
@@ -54,7 +54,7 @@ class PurgeTest {
     void a_purge_waits_for_the_part_that_has_replaced_a_worker() {
         node.divide().kill().add("s", 1).ask(deletion("s", ""));
         node.divides = false;
-        node.start(purger()).pass(12);
+        node.startPurger().pass(12);
         assertThat(reason()).endsWith("has not handled revision 1 of ledger/s");
 
         node.start().pass(20);
@@ -64,7 +64,7 @@ class PurgeTest {
     @Test
     void an_operator_can_force_a_purge_that_a_failed_event_delays() {
         node.reactions.put("s/1", VirtualNode::fail);
-        node.add("s", 1).start().start(purger()).ask(deletion("s", ""));
+        node.add("s", 1).start().startPurger().ask(deletion("s", ""));
         assertThat(node.pass(600).held(PURGER)).hasSize(1);
 
         node.positions.resolve(PURGER, "ledger/s", 2, Resolution.FORCE).join();
@@ -82,7 +82,7 @@ class PurgeTest {
                     replies.add(reply);
                     if (replies.size() < 5) VirtualNode.fail(context);
                 })));
-        node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
+        node.add("s", 1).start().startPurger().ask(deletion("a", ""));
         node.pass(12);
         assertThat(reason()).endsWith("has not handled revision 1 of ledger/s");
 
@@ -100,7 +100,7 @@ class PurgeTest {
                 "s/1",
                 context -> context.await(send(context, "a", "Read", 0).thenRun(() -> VirtualNode.fail(context))));
         node.add("a", 70).ask(deletion("a", ""));
-        node.add("s", 1).start().start(purger()).pass(20);
+        node.add("s", 1).start().startPurger().pass(20);
 
         assertThat(node.held()).hasSize(1);
         assertThat(history("ledger/a")).hasSize(1);
@@ -121,7 +121,7 @@ class PurgeTest {
                 .isEqualTo(Rejection.Code.DELETED);
         assertThat(history(".outcomes/ledger/a")).isEqualTo(stored);
 
-        node.start().start(purger()).pass(20);
+        node.start().startPurger().pass(20);
         assertThat(history("ledger/a")).hasSize(1);
         assertThat(owner.ask(add)).as("with the log from before the purge").isInstanceOf(NotServing.class);
         assertThat(((Completed) node.ask(add)).reply()).isEqualTo(erased);
@@ -140,7 +140,7 @@ class PurgeTest {
                                         ? rejection.code().name()
                                         : "completed")));
         });
-        node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
+        node.add("s", 1).start().startPurger().ask(deletion("a", ""));
         node.pass(20).reset(false);
 
         assertThat(kinds).containsExactly("completed", "FAILED_PRECONDITION", "completed", "FAILED_PRECONDITION");
@@ -160,7 +160,7 @@ class PurgeTest {
                 context -> context.await(send(context, "a", "Add", 70).thenAccept(outcome -> {
                     if (totalOf(outcome) == 0) send(context, "b", "Add", 70);
                 })));
-        node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
+        node.add("s", 1).start().startPurger().ask(deletion("a", ""));
 
         assertThat(node.pass(20).reset(false).pass(12).total("b")).isZero();
         assertThat(node.held()).isEmpty();
@@ -174,7 +174,7 @@ class PurgeTest {
                     if (totalOf(outcome) > 0) VirtualNode.fail(context);
                     send(context, "b", "Add", 70);
                 })));
-        node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
+        node.add("s", 1).start().startPurger().ask(deletion("a", ""));
         node.pass(12).positions.resolve(PURGER, "ledger/a", 2, Resolution.FORCE).join();
 
         assertThat(node.pass(60).total("b")).isZero();
@@ -193,7 +193,7 @@ class PurgeTest {
                     send(context.at(later, "payout"), "b", "Add", totalOf(outcome) == 0 ? 1_000 : 70);
                     if (totalOf(outcome) > 0) send(context.at(later), "c", "Add", 70);
                 })));
-        node.add("a", 70).add("s", 1).add("s", 1).start().start(purger()).ask(deletion("a", ""));
+        node.add("a", 70).add("s", 1).add("s", 1).start().startPurger().ask(deletion("a", ""));
         assertThat(node.pass(30).held(PURGER)).isEmpty();
         assertThat(history("ledger/a")).hasSize(1);
 
@@ -219,7 +219,7 @@ class PurgeTest {
                 arguments -> arguments[0].equals("ledger/a")
                         ? CompletableFuture.failedFuture(new NotServing("away"))
                         : null);
-        node.add("s", 1).start().start(purger()).ask(deletion("a", ""));
+        node.add("s", 1).start().startPurger().ask(deletion("a", ""));
         node.pass(12).faults.clear();
 
         assertThat(node.pass(30).reset(false).log).isEmpty();
@@ -237,7 +237,7 @@ class PurgeTest {
                         ? null
                         : CompletableFuture.completedFuture(
                                 new DeliveryStore.Page(List.of(), List.of(), (String) arguments[2], true, 0)));
-        node.start(purger()).pass(5).faults.clear();
+        node.startPurger().pass(5).faults.clear();
 
         assertThat(node.pass(20).total("a")).isEqualTo(70);
         assertThat(history("ledger/s")).hasSize(1);
@@ -248,8 +248,8 @@ class PurgeTest {
         node.ask(command("a", "Add", 70, "steps/1/order/o1/0/ledger/a").withOrigin(Origin.UNKNOWN));
         node.ask(command("b", "Add", 70, "of a client").withOrigin(Origin.UNKNOWN));
 
-        assertThat(Purger.isUnused(node.store, "ledger", "ledger/a", 2).join()).isFalse();
-        assertThat(Purger.isUnused(node.store, "ledger", "ledger/b", 2).join()).isTrue();
+        assertThat(Purger.isUnused(node.store, "ledger/a", 2).join()).isFalse();
+        assertThat(Purger.isUnused(node.store, "ledger/b", 2).join()).isTrue();
     }
 
     @Test
@@ -260,13 +260,9 @@ class PurgeTest {
                 arguments -> arguments[0].equals("ledger/a") && arguments[1].equals(1L)
                         ? CompletableFuture.failedFuture(new DamagedRecord("journal", "ledger/a", 1, "is damaged"))
                         : null);
-        node.start(purger()).pass(12);
+        node.startPurger().pass(12);
 
         assertThat(history("ledger/a")).hasSize(1);
-    }
-
-    private Purger<?> purger() {
-        return new Purger<>(Ledger.TYPE, node.store());
     }
 
     private String reason() {

@@ -6,10 +6,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.core.positions.Positions.Resolution;
-import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EventContext;
-import dev.parvi.entity.Ledger;
 import dev.parvi.entity.LedgerState;
 import dev.parvi.entity.Total;
 import java.util.ArrayList;
@@ -120,11 +118,7 @@ class RecordedAnswersTest {
     @Test
     void the_deletion_of_an_entity_removes_its_replies_and_a_reset_needs_no_operator() {
         node.reactions.put("s/1", context -> send(context, "b", "Add", total(context, "a")));
-        node.add("a", 70)
-                .add("s", 1)
-                .start()
-                .start(new Purger<>(Ledger.TYPE, node.store))
-                .pass(1);
+        node.add("a", 70).add("s", 1).start().startPurger().pass(1);
         node.ask(deletion("a", ""));
         node.pass(20);
 

@@ -2,11 +2,13 @@ package dev.parvi.core.workers;
 
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.delivery.WorkerLoop;
 import dev.parvi.core.memory.InMemoryStore;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
+import dev.parvi.core.removal.Purger;
 import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandOutcome;
@@ -71,9 +73,10 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     boolean getsAllHints;
     int handledEarly;
     boolean divides;
+    boolean isAbandoned;
 
     private final DeliveryStore faulty;
-    private final List<Worker> workers = new ArrayList<>();
+    private final List<WorkerLoop> workers = new ArrayList<>();
     private final Map<Integer, Worker> readers = new HashMap<>();
     private final List<Quarters> quarters = new ArrayList<>();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -112,6 +115,16 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
         quarters.add(new Quarters(consumer, new ArrayList<>(Workers.quarters())));
         Workers.quarters().forEach(quarter -> begin(consumer, quarter));
         return pass(0);
+    }
+
+    VirtualNode startPurger() {
+        Workers.quarters().forEach(quarter -> workers.add(new Purger(Ledger.TYPE.name(), quarter, this)));
+        return pass(0);
+    }
+
+    @Override
+    public boolean isAbandoned(String consumer) {
+        return isAbandoned;
     }
 
     private void begin(EventConsumer<?> consumer, int number) {
@@ -155,9 +168,9 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     }
 
     VirtualNode stop() {
-        workers.forEach(Worker::stop);
+        workers.forEach(WorkerLoop::stop);
         pass(2);
-        if (!workers.stream().allMatch(Worker::hasEnded)) throw new AssertionError("a worker has not ended");
+        if (!workers.stream().allMatch(WorkerLoop::hasEnded)) throw new AssertionError("a worker has not ended");
         return kill();
     }
 

@@ -2,8 +2,10 @@ package dev.parvi.entity.util;
 
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Sequences of asynchronous steps. */
 public final class Futures {
@@ -18,6 +20,20 @@ public final class Futures {
         var done = done();
         for (var each : all) done = done.thenCompose(before -> step.apply(each));
         return done;
+    }
+
+    /** Runs the step for each element, for this many at a time. */
+    public static <T> CompletableFuture<Void> atOnce(
+            Collection<T> all, int max, Function<T, CompletableFuture<Void>> step) {
+        var left = new ConcurrentLinkedQueue<>(all);
+        return CompletableFuture.allOf(Stream.generate(() -> repeat(() -> {
+                    var next = left.poll();
+                    return next == null
+                            ? CompletableFuture.completedFuture(false)
+                            : step.apply(next).thenApply(done -> true);
+                }))
+                .limit(Math.min(max, all.size()))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** Runs the step again as long as it returns true. Steps that are complete at once do not grow the stack. */

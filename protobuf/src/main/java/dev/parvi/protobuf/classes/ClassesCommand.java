@@ -45,6 +45,7 @@ public final class ClassesCommand {
         var classes = new ProjectClasses(folders, libraries);
         var mistakes = check.equals("true") ? classes.mistakes() : List.<String>of();
         if (!mistakes.isEmpty()) return mistakes;
+        classes.warnings().forEach(System.err::println);
         classes.list(Path.of(to));
         return lock == null ? List.of() : classes.lock(Path.of(lock), check.equals("false"));
     }

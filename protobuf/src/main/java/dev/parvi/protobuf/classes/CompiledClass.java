@@ -113,6 +113,10 @@ final class CompiledClass {
         return methods(method).findAny().isPresent();
     }
 
+    boolean declaresWithAnyParameters(String method) {
+        return node.methods.stream().anyMatch(each -> each.name.equals(method));
+    }
+
     /** Returns the result of a method that only returns a constant. */
     Optional<String> constantResult(String method) {
         var code = methods(method)

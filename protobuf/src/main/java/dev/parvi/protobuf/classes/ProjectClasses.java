@@ -22,8 +22,10 @@ public final class ProjectClasses {
     private static final String CONSUMER = "dev.parvi.entity.EventConsumer";
     private static final List<String> SERVICES =
             List.of("dev.parvi.entity.Entity", CONSUMER, "dev.parvi.kafka.RecordHandler");
-    /** The constant of a generated consumer class. */
+    /** The constants of a generated consumer class. */
     private static final String PROTO_FILE = "PROTO_FILE";
+
+    private static final String HAS_RETENTION = "HAS_RETENTION";
 
     private final Map<String, CompiledClass> own = new TreeMap<>();
     private final Map<String, Optional<CompiledClass>> others = new HashMap<>();
@@ -61,6 +63,21 @@ public final class ProjectClasses {
                     + ">false</" + CHECK + "> in the properties of pom.xml, or " + CHECK
                     + "=false in gradle.properties.");
         return mistakes;
+    }
+
+    /** Returns a line for each consumer that would be held at an entity whose first events were removed. */
+    public List<String> warnings() {
+        return concrete(CONSUMER)
+                .filter(consumer -> lineage(consumer)
+                        .anyMatch(type -> type.constantField(HAS_RETENTION).isPresent()))
+                .filter(consumer -> lineage(consumer)
+                        .noneMatch(type ->
+                                !type.name().equals(CONSUMER) && type.declaresWithAnyParameters("startedFromState")))
+                .map(
+                        consumer -> "[WARNING] " + asInSource(consumer.name())
+                                + " gets events that can be removed. When it is added or reset, each entity"
+                                + " that has lost some is held. Override startedFromState, with an empty body if those events do not matter.")
+                .toList();
     }
 
     /** Such a class is a base class, is wrapped by another, or is passed to a node by the application. Some have a factory method. */

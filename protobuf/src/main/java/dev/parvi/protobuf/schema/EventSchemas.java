@@ -17,6 +17,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Describes the stored messages of an entity type as this release declares them. Stores have digests of the results, so they must not change. */
@@ -25,11 +26,20 @@ public final class EventSchemas {
 
     private final Map<String, SchemaType> types = new LinkedHashMap<>();
 
-    private EventSchemas() {}
+    /** The fields that messages have lost, and that the entity converts. */
+    private final Map<Descriptor, Set<FieldDescriptor>> lost;
+
+    private EventSchemas(Map<Descriptor, Set<FieldDescriptor>> lost) {
+        this.lost = lost;
+    }
 
     /** Returns the declaration of this entity type with this event message. */
     public static EventSchema of(String entityType, Descriptor event) {
-        var schemas = new EventSchemas();
+        return of(entityType, event, Map.of());
+    }
+
+    private static EventSchema of(String entityType, Descriptor event, Map<Descriptor, Set<FieldDescriptor>> lost) {
+        var schemas = new EventSchemas(lost);
         schemas.add(event);
         return EventSchema.newBuilder()
                 .setEntityType(entityType)
@@ -40,7 +50,10 @@ public final class EventSchemas {
 
     /** Returns the declaration of the state in checkpoints. It stands beside that of the events, under a name that no entity type can have. */
     public static EventSchema ofState(String entityType, Descriptor state) {
-        return of(nameOfState(entityType), state);
+        return of(
+                nameOfState(entityType),
+                state,
+                FormerState.of(state).map(FormerState::lost).orElse(Map.of()));
     }
 
     public static String nameOfState(String entityType) {
@@ -63,7 +76,7 @@ public final class EventSchemas {
 
     private static EventSchema of(
             String entityType, ServiceDescriptor service, Function<MethodDescriptor, Descriptor> message) {
-        var schemas = new EventSchemas();
+        var schemas = new EventSchemas(Map.of());
         var rpcs = SchemaType.newBuilder()
                 .setName(service.getFullName())
                 .setFile(service.getFile().getName());
@@ -101,6 +114,8 @@ public final class EventSchemas {
         // Reserves the position, and ends the recursion of messages that contain themselves.
         if (types.putIfAbsent(message.getFullName(), type.build()) != null) return;
         for (var field : message.getFields()) type.addFields(describe(field));
+        for (var field : lost.getOrDefault(message, Set.of()))
+            type.addFields(describe(field).toBuilder().setRemoved(true).setConverted(true));
         types.put(message.getFullName(), type.build());
     }
 

@@ -35,11 +35,20 @@ public record Retention(
                 parse("expire_after", options.getExpireAfter()));
     }
 
-    private static @Nullable Duration parse(String option, String text) {
+    /** Returns null for an empty text. */
+    public static @Nullable Duration parse(String option, String text) {
         if (text.isEmpty()) return null;
         var time = TIME.matcher(text);
         if (!time.matches()) throw new IllegalArgumentException(option + ": \"" + text + "\" is not a time");
         return Duration.of(Long.parseLong(time.group(1)), Objects.requireNonNull(UNITS.get(time.group(2))));
+    }
+
+    /** Returns the retention with a shorter {@code keep}, for tests. Throws {@link IllegalArgumentException} if that is not possible. */
+    public Retention shortened(Duration time) {
+        if (keep == null) throw new IllegalArgumentException("the type has no time in its option keep");
+        if (time.toSeconds() < 1 || time.compareTo(keep) > 0)
+            throw new IllegalArgumentException("it must be between 1s and " + text(keep));
+        return new Retention(true, time, expireAfter);
     }
 
     /** Returns the age at which outcomes without an event are removed, or null if they remain. */

@@ -31,6 +31,8 @@ public record SchemaChange(
          * commands for entities with newer events, or misses what only the newer release can express.
          */
         LACKING,
+        /** A state has lost a field. Like {@link #LACKING}, but it matters only if a checkpoint has a value. */
+        DROPPED,
         /** Stored data gets another meaning. */
         MISREAD,
         /** Stored data gets another meaning, and the same values get another encoding. */

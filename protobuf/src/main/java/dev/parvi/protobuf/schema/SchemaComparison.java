@@ -76,7 +76,7 @@ public final class SchemaComparison {
     public List<SchemaChange> changesAtStart() {
         var hasRun = hasRun();
         return changes.stream()
-                .filter(change -> !(hasRun && change.kind() == Kind.LACKING))
+                .filter(change -> !(hasRun && (change.kind() == Kind.LACKING || change.kind() == Kind.DROPPED)))
                 .toList();
     }
 
@@ -208,9 +208,9 @@ public final class SchemaComparison {
     }
 
     private void compareMissing(SchemaType before, SchemaField field, SchemaType now) {
-        merge(now, field.toBuilder().setRemoved(true).build());
-        if (field.getRemoved()) return;
-        var moved = named(now, field);
+        merge(now, field.toBuilder().setRemoved(true).clearConverted().build());
+        if (field.getRemoved() && !field.getConverted()) return;
+        var moved = field.getRemoved() ? null : named(now, field);
         if (moved != null)
             report(
                     now,
@@ -229,6 +229,15 @@ public final class SchemaComparison {
                             ? "keep it with its method, because stored events are replayed"
                             : "keep it, because stored " + data + " have it",
                     Kind.LACKING,
+                    search(before, field));
+        else if (data == StoredData.STATES)
+            report(
+                    now,
+                    field,
+                    field.getNames(0) + " = " + field.getNumber() + " is missing in " + now.getName()
+                            + ", but a checkpoint may be all that is left of an entity",
+                    "keep it, or reserve its number and convert its values with option (parvi.v1.former_state)",
+                    Kind.DROPPED,
                     search(before, field));
     }
 
@@ -257,7 +266,9 @@ public final class SchemaComparison {
                     now,
                     same,
                     name(same, now) + " was " + describe(field) + " and is now " + describe(same),
-                    "keep it, and add a field with a new number",
+                    data == StoredData.STATES
+                            ? "give the new type a new number, and convert the values with option (parvi.v1.former_state)"
+                            : "keep it, and add a field with a new number",
                     isReadable(same, field) ? Kind.LACKING : Kind.MISREAD,
                     EventSearch.hasImplicitValue(field) ? search(before, any -> true) : search(before, field));
         else if (!field.getDefaultValue().equals(same.getDefaultValue()))

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Workers;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.TopicMark;
 import java.time.Duration;
@@ -173,7 +173,7 @@ final class WrittenEvents implements AutoCloseable {
         var uncovered = held.stream().collect(Collectors.toMap(HeldEntity::getEntity, HeldEntity::getRevision));
         revisions.entrySet().removeIf(last -> {
             var from = uncovered.get(last.getKey());
-            return from == null ? !expected.contains(last.getKey()) : Generations.stored(last.getValue()) < from;
+            return from == null ? !expected.contains(last.getKey()) : new ShownRevision(last.getValue()).place() < from;
         });
         expected.retainAll(revisions.keySet());
         return mark();

@@ -8,7 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.store.StoreAdapter;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
 import dev.parvi.protobuf.StoreRole;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RestoredStoreIT {
     private static final long GENERATION = 500_000;
-    private static final long SECOND = Generations.shown(2, GENERATION);
+    private static final long SECOND = ShownRevision.of(2, GENERATION).value();
 
     @TempDir
     Path folder;

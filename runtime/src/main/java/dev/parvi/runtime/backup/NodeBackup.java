@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import dev.parvi.core.backup.Backup;
 import dev.parvi.core.backup.BackupPlace;
 import dev.parvi.core.backup.BackupSettings;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Progress;
 import dev.parvi.core.copy.TransferFailure;
 import dev.parvi.entity.text.Passwords;
@@ -16,7 +17,6 @@ import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.TaskFailure;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -93,7 +93,7 @@ public final class NodeBackup implements AutoCloseable {
 
     private void writeWhileChosen(Cluster cluster, EventStore store, BackgroundTask task) throws InterruptedException {
         if (!isChosen(cluster)) return;
-        try (var backup = new Backup(store, place, settings, Progress.silent(), InstantSource.system())) {
+        try (var backup = new Backup(store, place, settings, Progress.silent(), CopyHost.SYSTEM)) {
             var isLast = false;
             while (isChosen(cluster)) {
                 var cut = backup.advance();

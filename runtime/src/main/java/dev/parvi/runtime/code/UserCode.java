@@ -1,6 +1,7 @@
 package dev.parvi.runtime.code;
 
 import dev.parvi.core.fingerprint.Fingerprint;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.runtime.config.LayeredSettings;
@@ -293,7 +294,7 @@ public final class UserCode implements AutoCloseable {
         if (name.isEmpty())
             throw StartFailure.usage(
                     "The consumer " + consumer.getClass().getName() + " has no name: override name().");
-        if (name.startsWith("."))
+        if (DataKind.isReserved(name))
             throw StartFailure.usage(
                     "The name of the consumer \"" + name + "\" starts with a dot, which is reserved for Parvi.");
         if (!hasEntity(consumer))

@@ -4,15 +4,20 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import dev.parvi.entity.EntityType;
 import dev.parvi.http.tls.TlsFolder;
 import dev.parvi.http.tls.TlsSettings;
+import dev.parvi.protobuf.schema.Retention;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +56,8 @@ public record NodeSettings(
         ServiceSettings service) {
 
     static final String AT = "parvi.node.";
+
+    public static final String SHORTENED_KEEP = AT + "shortened-keep";
 
     private static final String ROLES = "pekko.cluster.roles";
     private static final String ARTERY = "pekko.remote.artery.";
@@ -124,6 +131,29 @@ public record NodeSettings(
     /** Reads this setting alone, for commands that start no node. */
     public static List<String> removedConsumers(Config config) {
         return reading(() -> config.getStringList(AT + "removed-consumers"));
+    }
+
+    /** Returns the retention of the types whose {@code keep} a test has shortened, by their names. */
+    public static Map<String, Retention> shortenedKeep(Config config, List<EntityType<?, ?>> types) {
+        var shortened = new HashMap<String, Retention>();
+        for (var each : reading(() -> config.getStringList(SHORTENED_KEEP)))
+            try {
+                var parts = each.split("\\s*=\\s*", 2);
+                var type = types.stream()
+                        .filter(known -> parts.length == 2 && known.name().equals(parts[0]))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new IllegalArgumentException("write an entity type and a time, such as \"car=2s\""));
+                shortened.put(
+                        type.name(),
+                        type.retention()
+                                .shortened(
+                                        Objects.requireNonNullElse(Retention.parse("keep", parts[1]), Duration.ZERO)));
+            } catch (IllegalArgumentException wrong) {
+                throw StartFailure.usage(
+                        SHORTENED_KEEP + " cannot have \"" + each + "\": " + sentence(wrong.getMessage()));
+            }
+        return shortened;
     }
 
     public static boolean runsConsumers(Config config) {

@@ -10,7 +10,7 @@ import dev.parvi.core.removal.Purger;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.EntityName;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerView;
@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Shows and changes the positions of consumers in the store. A running worker notices a change by the fencing check of its position, on
@@ -42,13 +43,16 @@ public final class ConsumerAdmin {
     private static final int SCHEDULED_MAX = 20;
 
     private final List<EventConsumer<?>> consumers;
+    private final List<String> purged;
     private final DeliveryStore store;
     private final Positions positions;
     private final ShownRevisions revisions;
     /** The scanned range of each worker. The next read continues after it, because there may be many events of other types. */
     private final Map<String, Scanned> scanned = new ConcurrentHashMap<>();
 
-    public ConsumerAdmin(List<EventConsumer<?>> consumers, EventStore store) {
+    /** @param purged the types whose purges operators see beside the consumers */
+    public ConsumerAdmin(List<EventConsumer<?>> consumers, List<String> purged, EventStore store) {
+        this.purged = purged;
         this.consumers = consumers;
         this.store = new StoreAdapter(store);
         this.positions = new Positions(this.store);
@@ -57,16 +61,21 @@ public final class ConsumerAdmin {
 
     /** Returns the names of the consumers. */
     public List<String> names() {
-        return consumers.stream().map(EventConsumer::name).sorted().toList();
+        return Stream.concat(
+                        consumers.stream().map(EventConsumer::name),
+                        purged.stream().map(Purger::nameOf))
+                .sorted()
+                .toList();
     }
 
-    /** Returns all consumers with their waiting events, the built-in ones only if they hold any. Reads the store. */
+    /** Returns all consumers with their waiting events, and the types with purges that wait. Reads the store. */
     public ConsumersView view() {
         var all = ConsumersView.newBuilder();
-        for (var consumer : consumers) {
-            var view = view(consumer);
-            if (view.getHeldCount() > 0 || !(consumer instanceof Purger)) all.addConsumers(view);
-        }
+        consumers.forEach(consumer -> all.addConsumers(view(consumer)));
+        purged.stream()
+                .map(this::purges)
+                .filter(view -> view.getHeldCount() > 0)
+                .forEach(all::addConsumers);
         return all.build();
     }
 
@@ -75,16 +84,30 @@ public final class ConsumerAdmin {
         return consumers.stream()
                 .filter(consumer -> consumer.name().equals(name))
                 .findFirst()
-                .map(consumer ->
-                        ConsumersView.newBuilder().addConsumers(view(consumer)).build());
+                .map(this::view)
+                .or(() -> purged.stream()
+                        .filter(type -> Purger.nameOf(type).equals(name))
+                        .findFirst()
+                        .map(this::purges))
+                .map(view -> ConsumersView.newBuilder().addConsumers(view).build());
+    }
+
+    private ConsumerView purges(String type) {
+        var view = ConsumerView.newBuilder().setName(Purger.nameOf(type)).setEntityType(type);
+        for (var quarter : Workers.quarters())
+            new PositionLog(store, view.getName(), quarter)
+                    .read()
+                    .join()
+                    .ifPresent(position -> view.addAllHeld(views(position.getHeldList())));
+        return view.build();
     }
 
     private ConsumerView view(EventConsumer<?> consumer) {
         var view = ConsumerView.newBuilder()
                 .setName(consumer.name())
                 .setEntityType(consumer.type().name());
-        var isPurger = consumer instanceof Purger;
-        if (!isPurger && positions.isImported(consumer.type().name()).join()) view.setStopped(Positions.IMPORTED);
+
+        if (positions.isImported(consumer.type().name()).join()) view.setStopped(Positions.IMPORTED);
         var oldest = Long.MAX_VALUE;
         for (var workers = new ArrayDeque<>(Workers.quarters()); !workers.isEmpty(); ) {
             int worker = workers.remove();
@@ -96,7 +119,7 @@ public final class ConsumerAdmin {
             var position = stored.orElse(ConsumerPosition.getDefaultInstance());
             view.addAllHeld(views(position.getHeldList()));
             if (!position.getStopped().isEmpty()) view.setStopped(position.getStopped());
-            if (isPurger || !view.getStopped().isEmpty() || stored.isEmpty() && !consumer.receivesOldEvents()) continue;
+            if (!view.getStopped().isEmpty() || stored.isEmpty() && !consumer.receivesOldEvents()) continue;
             try {
                 oldest = Math.min(oldest, oldest(consumer, worker, position.getCursor()));
             } catch (DeliveryStore.CursorLost lost) {
@@ -149,22 +172,40 @@ public final class ConsumerAdmin {
             for (var timer : store.schedule().of(log.name(), entity).join())
                 scheduled.add(Timetable.view(consumer.name(), timer));
         }
+        if (purged.contains(EntityName.parse(entity).type())) {
+            var purger = Purger.nameOf(EntityName.parse(entity).type());
+            held(
+                            purger,
+                            entity,
+                            new PositionLog(store, purger, store.workerOf(entity))
+                                    .read()
+                                    .join())
+                    .ifPresent(explanation::addPending);
+        }
         scheduled.stream()
                 .sorted(Comparator.comparing(ScheduledCommand::getTime, Timestamps.comparator()))
                 .limit(SCHEDULED_MAX)
                 .forEach(explanation::addScheduled);
     }
 
+    private Optional<PendingEvents> held(String consumer, String entity, Optional<ConsumerPosition> position) {
+        var held = position.stream()
+                .flatMap(found -> found.getHeldList().stream())
+                .filter(each -> each.getEntity().equals(entity));
+        return views(held.toList()).stream()
+                .findFirst()
+                .map(view -> PendingEvents.newBuilder()
+                        .setConsumer(consumer)
+                        .setRevision(view.getRevision())
+                        .setHeld(view)
+                        .build());
+    }
+
     private Optional<PendingEvents> pending(
             EventConsumer<?> consumer, int worker, String entity, Optional<ConsumerPosition> position) {
         var pending = PendingEvents.newBuilder().setConsumer(consumer.name());
-        for (var held : position.map(ConsumerPosition::getHeldList).orElse(List.of()))
-            if (held.getEntity().equals(entity)) {
-                var view = views(List.of(held)).get(0);
-                return Optional.of(
-                        pending.setRevision(view.getRevision()).setHeld(view).build());
-            }
-        if (consumer instanceof Purger || position.isEmpty() && !consumer.receivesOldEvents()) return Optional.empty();
+        var held = held(consumer.name(), entity, position);
+        if (held.isPresent() || position.isEmpty() && !consumer.receivesOldEvents()) return held;
         var page =
                 read(consumer, worker, position.map(ConsumerPosition::getCursor).orElse(""), PAGE);
         var oldest = page.events().stream().findFirst();
@@ -211,7 +252,7 @@ public final class ConsumerAdmin {
      * @param revision that of the held event, or 0 for any
      */
     public boolean resolve(String consumer, String entity, long revision, Positions.Resolution resolution) {
-        var place = Generations.stored(revision);
+        var place = new ShownRevision(revision).place();
         if (revision != 0 && revisions.at(entity, place).join() != revision) return false;
         return positions.resolve(consumer, entity, place, resolution).join();
     }
@@ -226,7 +267,9 @@ public final class ConsumerAdmin {
         for (var consumer : consumers)
             if (consumer.name().equals(name))
                 positions
-                        .stopAfterImport(consumer.type().name(), Consumers.namesOf(consumer.type(), consumers))
+                        .stopAfterImport(
+                                consumer.type().name(),
+                                Consumers.namesOf(consumer.type().name(), consumers))
                         .join();
         positions.reset(name, toEnd).join();
     }

@@ -1,6 +1,7 @@
 package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.util.Timestamps;
+import dev.parvi.core.removal.Purger;
 import dev.parvi.metrics.ConsumerMetrics;
 import dev.parvi.protobuf.ConsumersView;
 import dev.parvi.tasks.PeriodicTask;
@@ -34,7 +35,7 @@ public final class ConsumerLag {
         var isOldest = isOldest();
         for (var name : consumers.names()) {
             if (!isOldest) ConsumerMetrics.hideLag(name);
-            else if (!name.startsWith(".")) consumers.view(name).ifPresent(view -> show(view, clockMillis.getAsLong()));
+            else if (!Purger.isName(name)) consumers.view(name).ifPresent(view -> show(view, clockMillis.getAsLong()));
         }
     }
 

@@ -1,9 +1,11 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.removal.Purger;
+import dev.parvi.core.schema.StoredConsumers;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -17,6 +19,7 @@ import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +52,7 @@ public final class Consumers {
 
     private final Cluster cluster;
     private final WorkerThread.Shared shared;
+    private final List<WorkerKind> kinds;
     private final Map<String, WorkerThread> running = new ConcurrentHashMap<>();
 
     /** The number of workers on this node, by consumer. */
@@ -62,7 +66,8 @@ public final class Consumers {
     private final PeriodicTask assigning;
     private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
-    private Consumers(ActorSystem system, WorkerThread.Shared shared) {
+    private Consumers(ActorSystem system, WorkerThread.Shared shared, List<WorkerKind> kinds) {
+        this.kinds = kinds;
         this.cluster = Cluster.get(system);
         this.shared = shared;
         var types = new HashMap<String, String>();
@@ -72,16 +77,16 @@ public final class Consumers {
         this.assigning = PeriodicTask.every(ASSIGNED_EVERY, "consumer-assignment", this::assign);
     }
 
-    /** Returns the cluster roles by which a node announces that it can run these consumers, and the purgers of these types. */
+    /** Returns the cluster roles by which a node announces that it can run these consumers, and purge these types. */
     public static List<String> roles(List<EventConsumer<?>> consumers, List<EntityType<?, ?>> types) {
         return Stream.concat(
                         consumers.stream().map(EventConsumer::name),
-                        purged(types).map(Purger::nameOf))
+                        types.stream().map(type -> Purger.nameOf(type.name())))
                 .map(Consumers::role)
                 .toList();
     }
 
-    /** Returns whether a member runs consumers. A type with retention always has a built-in one. */
+    /** Returns whether a member runs consumers. Each such node announces its purges. */
     public static boolean runIn(Cluster cluster) {
         for (var member : cluster.state().getMembers())
             if (member.getRoles().stream().anyMatch(role -> role.startsWith(role("")))) return true;
@@ -92,22 +97,18 @@ public final class Consumers {
         return "consumer-" + consumer;
     }
 
-    /** Returns these consumers, and the built-in ones that purge the deleted and erased data of these types. */
-    public static List<EventConsumer<?>> withPurgers(
-            List<EventConsumer<?>> consumers, List<EntityType<?, ?>> types, EventStore store) {
-        var all = new ArrayList<>(consumers);
-        purged(types).forEach(type -> all.add(new Purger<>(type, new StoreAdapter(store))));
-        return all;
+    /** Returns the types that can lose data, and those that could in an earlier release, whose purges may not have ended. Reads the store. */
+    public static List<String> purged(List<EntityType<?, ?>> types, EventStore store) {
+        return types.stream()
+                .filter(type -> RemovalReason.anyAppliesTo(type)
+                        || StoredConsumers.hasPosition(store, Purger.nameOf(type.name())))
+                .map(EntityType::name)
+                .toList();
     }
 
-    private static Stream<EntityType<?, ?>> purged(List<EntityType<?, ?>> types) {
-        return types.stream().filter(Purger::isNeededFor);
-    }
-
-    /** Returns the names of those consumers of a type that are not built in. */
-    static List<String> namesOf(EntityType<?, ?> type, List<EventConsumer<?>> consumers) {
+    static List<String> namesOf(String type, List<EventConsumer<?>> consumers) {
         return consumers.stream()
-                .filter(consumer -> consumer.type().name().equals(type.name()) && !(consumer instanceof Purger))
+                .filter(consumer -> consumer.type().name().equals(type))
                 .map(EventConsumer::name)
                 .toList();
     }
@@ -121,6 +122,7 @@ public final class Consumers {
     public static Consumers start(
             ActorSystem system,
             List<EventConsumer<?>> consumers,
+            List<String> purged,
             EntityClient client,
             List<Entity<?, ?>> entities,
             int idBytesMax) {
@@ -131,7 +133,19 @@ public final class Consumers {
         var store = new StoreAdapter(journal.plainStore());
         return new Consumers(
                 system,
-                new WorkerThread.Shared(store, journal.snapshots(), client, byType, consumers, idBytesMax, threads));
+                new WorkerThread.Shared(
+                        store,
+                        journal.snapshots(),
+                        client,
+                        byType,
+                        consumers,
+                        idBytesMax,
+                        threads,
+                        new AbsentConsumers(System.nanoTime())),
+                Stream.concat(
+                                consumers.stream().map(WorkerKind::of),
+                                purged.stream().map(WorkerKind::purging))
+                        .toList());
     }
 
     /** Tells the workers of an entity of this node, wherever they run, that it has stored an event. Thread-safe and quick. */
@@ -150,15 +164,20 @@ public final class Consumers {
         var members = new ArrayList<Member>();
         for (var member : cluster.state().getMembers()) if (SERVING.contains(member.status())) members.add(member);
         var allWant = Divisions.areWantedBy(cluster.state().getMembers());
-        for (var consumer : shared.consumers()) {
+        var present = new HashSet<String>();
+        for (var member : cluster.state().getMembers())
+            for (var role : member.getRoles())
+                if (role.startsWith(role(""))) present.add(role.substring(role("").length()));
+        shared.absent().onSeen(present, System.nanoTime());
+        for (var consumer : kinds) {
             var nodes = new HashMap<String, Address>();
             for (var member : members)
                 if (member.hasRole(role(consumer.name())))
                     nodes.put(member.uniqueAddress().toString(), member.address());
             if (nodes.size() == members.size()) onAllNodes.add(consumer.name());
             else onAllNodes.remove(consumer.name());
-            // Purges are too rare for more workers.
-            assign(consumer, refreshed(consumer.name(), allWant && !(consumer instanceof Purger)), nodes, self);
+
+            assign(consumer, refreshed(consumer.name(), allWant && consumer.isDivisible()), nodes, self);
         }
     }
 
@@ -175,7 +194,7 @@ public final class Consumers {
         return known;
     }
 
-    private void assign(EventConsumer<?> consumer, Divisions known, Map<String, Address> nodes, String self) {
+    private void assign(WorkerKind consumer, Divisions known, Map<String, Address> nodes, String self) {
         var readers = known.readers();
         var owners = Assignment.of(consumer.name(), readers.size() > DeliveryStore.WORKERS, nodes.keySet());
         var here = readers.stream().filter(number -> self.equals(owners.get(number)));
@@ -183,7 +202,7 @@ public final class Consumers {
         for (var number : Workers.all()) {
             var worker = Hints.nameOf(consumer.name(), number);
             var owner = owners.getOrDefault(number, "");
-            if (!readers.contains(number)) hints.forget(worker);
+            if (!readers.contains(number) || !consumer.isDivisible()) hints.forget(worker);
             else Optional.ofNullable(nodes.get(owner)).ifPresent(node -> hints.route(worker, node));
             if (owner.equals(self) && (readers.contains(number) || known.mayHaveTimers(number)))
                 running.computeIfAbsent(worker, name -> begin(consumer, number, known));
@@ -191,7 +210,7 @@ public final class Consumers {
         }
     }
 
-    private WorkerThread begin(EventConsumer<?> consumer, int number, Divisions known) {
+    private WorkerThread begin(WorkerKind consumer, int number, Divisions known) {
         var worker = new WorkerThread(
                 shared,
                 consumer,

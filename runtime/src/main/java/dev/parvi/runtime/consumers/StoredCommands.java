@@ -1,9 +1,9 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.outcomes.OutcomeLog;
 import dev.parvi.entity.Origin;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.ArrayDeque;
@@ -22,7 +22,7 @@ record StoredCommands(Logs logs) {
 
     /** @param revision as clients see it, or 0 for the last event */
     Optional<Command> at(String entity, long revision) {
-        var place = revision == 0 ? logs.head(entity).join() : Generations.stored(revision);
+        var place = revision == 0 ? logs.head(entity).join() : new ShownRevision(revision).place();
         if (place == 0) return Optional.empty();
         return logs.read(entity, place, place, 1).join().stream()
                 .filter(event -> revision == 0 || event.shownRevision() == revision)
@@ -40,7 +40,7 @@ record StoredCommands(Logs logs) {
 
     /** Returns the outcomes for this key that have no events, or whose events are purged. */
     List<OutcomeRecord> outcomesWithoutEvents(String entity, String key) {
-        return find(OutcomeLog.PREFIX + entity, key)
+        return find(DataKind.OUTCOMES.logOf(entity), key)
                 .map(entry -> entry.event().getOutcome())
                 .toList();
     }

@@ -3,10 +3,11 @@ package dev.parvi.runtime.consumers;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.delivery.Consequence;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.RemovalLog;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.HandledMarks;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
-import dev.parvi.core.removal.Purger;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EventConsumer;
@@ -49,8 +50,7 @@ public final class Timelines {
 
     public Timelines(List<EventConsumer<?>> consumers, EventStore store, LongSupplier nanos) {
         this.nanos = nanos;
-        this.consumers =
-                consumers.stream().filter(each -> !(each instanceof Purger)).toList();
+        this.consumers = consumers;
         this.store = new StoreAdapter(store);
         this.commands = new StoredCommands(this.store);
         this.positions = new Positions(this.store);
@@ -200,9 +200,19 @@ public final class Timelines {
                 own.or(() -> others.stream()
                                 .filter(outcome -> !outcome.hasOrigin() || !outcome.hasRejection())
                                 .findFirst())
-                        .ifPresent(outcome -> describe(outcome, entry));
+                        .ifPresentOrElse(outcome -> describe(outcome, entry), () -> ifRemoved(entry, key, origin));
             add(entry, cause);
         }
+    }
+
+    /** An erasure leaves a copy of an outcome, and retention a mark of the event. A timer that is still stored has not been sent. */
+    private void ifRemoved(TimelineEntry.Builder entry, String key, Origin origin) {
+        if (entry.getKind() == Kind.SCHEDULED) return;
+        var copy = RemovalLog.copyOf(store, entry.getEntity(), key, origin).join();
+        copy.ifPresent(outcome -> entry.setName(outcome.getMethod())
+                .setDetail(outcome.getRejection().getCode()));
+        if (copy.isPresent()
+                || HandledMarks.isMarked(store, origin.event().orElseThrow()).join()) entry.setKind(Kind.REMOVED);
     }
 
     /** The message of a rejection may contain private data. A purge keeps outcomes without their origins. */
@@ -224,6 +234,7 @@ public final class Timelines {
 
     private static TimelineEntry.Builder describe(Consequence.Step step, TimelineEntry.Builder entry) {
         entry.setName(step.name());
+        if (step.millis() > 0) entry.setTime(Timestamps.fromMillis(step.millis()));
         for (var result : step.results())
             if (result.hasValue()) return entry.setKind(Kind.STEP_DONE);
             else if (result.hasFailure()) return entry.setKind(Kind.STEP_FAILED).setDetail(result.getFailure());

@@ -5,7 +5,6 @@ import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
-import dev.parvi.core.removal.Purger;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.core.timers.CommandEnvelopes;
 import dev.parvi.core.timers.Schedule.Timer;
@@ -35,7 +34,7 @@ public final class Timetable {
     public ScheduledView earliest(Predicate<String> names, int max) {
         var all = new ArrayList<ScheduledCommand>();
         for (var consumer : consumers) {
-            if (consumer instanceof Purger || !names.test(consumer.name())) continue;
+            if (!names.test(consumer.name())) continue;
             var reads = ownersOf(consumer)
                     .map(owner -> store.timers().earliest(owner, max + 1))
                     .toList();

@@ -111,11 +111,10 @@ final class WorkerLog implements WorkerHost.Observer, AutoCloseable {
         return new Traced(WorkSpan.ofEvent(name, timer.entity(), revision, command.trace()));
     }
 
-    /** The purge gets each event of its type, and ignores nearly all. */
     @Override
     public Activity onDelivery(Logs.Entry event) {
         var trace = event.event().getTrace();
-        if (consumer.startsWith(".")) return Activity.within(trace);
+
         return new Traced(WorkSpan.ofEvent("consumer " + consumer, event.log(), event.shownRevision(), trace));
     }
 

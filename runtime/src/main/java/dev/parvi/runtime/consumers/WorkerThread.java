@@ -2,6 +2,7 @@ package dev.parvi.runtime.consumers;
 
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.delivery.WorkerLoop;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.workers.Worker;
@@ -31,7 +32,7 @@ final class WorkerThread implements WorkerHost, Runnable {
     private static final long ORIGIN_NANOS = System.nanoTime();
 
     private final Shared shared;
-    private final EventConsumer<?> consumer;
+    private final WorkerKind kind;
     private final int number;
     private final Divisions divisions;
     private final IntSupplier deliveriesMax;
@@ -39,7 +40,7 @@ final class WorkerThread implements WorkerHost, Runnable {
     private final AtomicBoolean isHinted = new AtomicBoolean();
     private final Map<String, Long> hinted = new ConcurrentHashMap<>();
     private final WorkerLog observer;
-    private final Worker worker;
+    private final WorkerLoop worker;
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile boolean isStopped;
     private volatile boolean hasEnded;
@@ -57,11 +58,12 @@ final class WorkerThread implements WorkerHost, Runnable {
             Map<String, Entity<?, ?>> entities,
             List<EventConsumer<?>> consumers,
             int idBytesMax,
-            ExecutorService threads) {}
+            ExecutorService threads,
+            AbsentConsumers absent) {}
 
     WorkerThread(
             Shared shared,
-            EventConsumer<?> consumer,
+            WorkerKind kind,
             int number,
             Divisions divisions,
             IntSupplier deliveriesMax,
@@ -70,10 +72,10 @@ final class WorkerThread implements WorkerHost, Runnable {
         this.shared = shared;
         this.number = number;
         this.divisions = divisions;
-        this.consumer = consumer;
+        this.kind = kind;
         this.deliveriesMax = deliveriesMax;
-        this.observer = new WorkerLog(consumer.name(), PositionLog.slicesOf(number));
-        this.worker = new Worker(consumer, number, this);
+        this.observer = new WorkerLog(kind.name(), PositionLog.slicesOf(number));
+        this.worker = kind.start().apply(number, this);
     }
 
     /** Ends the worker after the events that it is delivering. */
@@ -150,7 +152,7 @@ final class WorkerThread implements WorkerHost, Runnable {
 
     @Override
     public List<String> consumers() {
-        return Consumers.namesOf(consumer.type(), shared.consumers);
+        return Consumers.namesOf(kind.type(), shared.consumers);
     }
 
     @Override
@@ -166,6 +168,11 @@ final class WorkerThread implements WorkerHost, Runnable {
     @Override
     public boolean getsAllHints() {
         return getsAllHints.getAsBoolean();
+    }
+
+    @Override
+    public boolean isAbandoned(String consumer) {
+        return shared.absent.isAbandoned(consumer);
     }
 
     @Override

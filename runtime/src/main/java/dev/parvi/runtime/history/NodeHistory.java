@@ -5,8 +5,8 @@ import dev.parvi.core.lists.ListPlan;
 import dev.parvi.core.lists.TotalsPlan;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.outcomes.RemovalLog;
-import dev.parvi.core.removal.Purger;
 import dev.parvi.core.schema.StoredIndexes;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandPipeline;
@@ -20,7 +20,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.keys.WebhookKeys;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.http.streams.EntityHistory;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
@@ -150,7 +150,7 @@ public final class NodeHistory implements EntityHistory {
         var origin = WebhookKeys.originOf(key, principal);
         return served(outcomes.find(entity, key, origin)
                 .thenCompose(found -> last(type, entity).thenCompose(last -> {
-                    var place = found.map(known -> Generations.stored(known.getRevision()))
+                    var place = found.map(known -> new ShownRevision(known.getRevision()).place())
                             .orElse(-1L);
                     if (place >= firstShown(last))
                         return CompletableFuture.completedFuture(found.map(known -> past(type, known, principal)));
@@ -180,7 +180,7 @@ public final class NodeHistory implements EntityHistory {
 
     /** Returns the last event if the type can remove earlier ones. */
     private CompletableFuture<Optional<Logs.Entry>> last(EntityType<?, ?> type, String entity) {
-        if (!Purger.isNeededFor(type)) return CompletableFuture.completedFuture(Optional.empty());
+        if (!RemovalReason.anyAppliesTo(type)) return CompletableFuture.completedFuture(Optional.empty());
         return store.head(entity).thenCompose(head -> at(entity, head));
     }
 
@@ -294,7 +294,7 @@ public final class NodeHistory implements EntityHistory {
     private CompletableFuture<Boolean> isPresent(EntityType<?, ?> type, EntityExtent extent) {
         if (extent.deleted() == extent.head())
             return store.load(extent.entity(), SnapshotRange.ALL).thenApply(Optional::isPresent);
-        if (!Purger.isNeededFor(type) && (extent.deleted() == 0 || extent.deleted() + 1 < extent.head()))
+        if (!RemovalReason.anyAppliesTo(type) && (extent.deleted() == 0 || extent.deleted() + 1 < extent.head()))
             return CompletableFuture.completedFuture(true);
         return at(extent.entity(), extent.head())
                 .thenApply(last -> last.filter(entry -> entry.isTombstone() || OwnEvents.isExpiry(entry.event()))
@@ -318,7 +318,7 @@ public final class NodeHistory implements EntityHistory {
         var record = StoredEvents.record(stored);
         return new PastEvent(
                 stored.entity().substring(prefix(type).length()),
-                Generations.shown(stored.revision(), record.getGeneration()),
+                ShownRevision.of(stored.revision(), record.getGeneration()).value(),
                 Instant.ofEpochMilli(record.getTimeMillis()),
                 record.getMethod(),
                 record.getTrace(),

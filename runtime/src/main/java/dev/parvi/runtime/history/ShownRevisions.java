@@ -2,6 +2,7 @@ package dev.parvi.runtime.history;
 
 import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
@@ -26,7 +27,8 @@ public final class ShownRevisions {
 
     /** Returns the revision of an event; its place if it is unreadable. */
     public static long of(StoredEvent event) {
-        return Generations.shown(event.revision(), StoredEvents.record(event).getGeneration());
+        return ShownRevision.of(event.revision(), StoredEvents.record(event).getGeneration())
+                .value();
     }
 
     /** Returns false if all revisions are places. */
@@ -53,7 +55,7 @@ public final class ShownRevisions {
         return isRestored().thenCompose(isRestored -> {
             if (!isRestored || shown == 0) return CompletableFuture.completedFuture(shown);
             return store.head(entity).thenCompose(head -> {
-                var place = Math.min(Generations.stored(shown), head);
+                var place = Math.min(new ShownRevision(shown).place(), head);
                 return read(entity, place)
                         .thenCompose(found -> found == shown
                                 ? CompletableFuture.completedFuture(place)
@@ -77,7 +79,9 @@ public final class ShownRevisions {
         return store.replay(entity, place, place, 1, found::add)
                 .thenApply(done -> found.isEmpty()
                         ? place
-                        : Generations.shown(
-                                place, StoredEvents.require(found.get(0)).getGeneration()));
+                        : ShownRevision.of(
+                                        place,
+                                        StoredEvents.require(found.get(0)).getGeneration())
+                                .value());
     }
 }

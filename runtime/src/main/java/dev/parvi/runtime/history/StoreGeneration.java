@@ -45,10 +45,9 @@ public final class StoreGeneration {
         return role().thenApply(StoreRole::getGeneration);
     }
 
-    /** Returns the form of cursors for clients. They have the generation too, because a store that is restored in place keeps its name. */
+    /** Returns the form of cursors for clients.  */
     public CompletableFuture<Cursors> cursors() {
-        return name.cursors()
-                .thenCombine(number(), (named, number) -> named.with(number == 0 ? "" : number.toString()));
+        return name.cursors().thenCombine(number(), Cursors::in);
     }
 
     /**

@@ -1,6 +1,6 @@
 package dev.parvi.runtime.history;
 
-import dev.parvi.core.outcomes.RemovedKeys;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
@@ -42,7 +42,7 @@ public final class TypeSize {
     }
 
     private static void addDigests(EventStore store, TypeStorage.Builder size) {
-        var prefix = RemovedKeys.PREFIX + EntityName.prefixOf(size.getType());
+        var prefix = DataKind.REMOVED_KEYS.prefix() + EntityName.prefixOf(size.getType());
         var page = StateReplayer.join(store.entities(prefix, size.getNext().substring(DIGESTS.length()), PAGE));
         var digests = page.entities().stream().mapToLong(TypeSize::eventsOf).sum();
         size.setDigests(size.getDigests() + digests)

@@ -1,6 +1,7 @@
 package dev.parvi.runtime.management;
 
 import dev.parvi.core.positions.Positions.Resolution;
+import dev.parvi.core.removal.Purger;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 
 /** The routes of the management port for consumers. Any node can answer them, because the positions are in the store. */
@@ -37,7 +38,7 @@ public final class ConsumerRoutes {
         var consumer = request.entityType();
         var entity = request.entityId();
         if (!consumers.names().contains(consumer)) return unknown(consumer);
-        if (resolution == Resolution.SKIP && consumer.startsWith(".")) return unskippable();
+        if (resolution == Resolution.SKIP && Purger.isName(consumer)) return unskippable();
         return consumers.resolve(consumer, entity, revision, resolution)
                 ? Answer.json(200, json -> json.writeStringField("entity", entity))
                 : Answer.problem(
@@ -53,7 +54,7 @@ public final class ConsumerRoutes {
         if (!position.equals("first") && !position.equals("end"))
             return Answer.problem(
                     400, "invalid-position", "The position must be first or end, but is \"" + position + "\".");
-        if (position.equals("end") && consumer.startsWith(".")) return unskippable();
+        if (position.equals("end") && Purger.isName(consumer)) return unskippable();
         consumers.reset(consumer, position.equals("end"));
         return Answer.json(200, json -> json.writeStringField("position", position));
     }
@@ -67,7 +68,7 @@ public final class ConsumerRoutes {
 
     private Answer unknown(String consumer) {
         var names =
-                consumers.names().stream().filter(name -> !name.startsWith(".")).toList();
+                consumers.names().stream().filter(name -> !Purger.isName(name)).toList();
         return Answer.problem(
                 404,
                 "unknown-consumer",

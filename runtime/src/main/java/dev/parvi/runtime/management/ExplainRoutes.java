@@ -8,7 +8,7 @@ import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
@@ -112,8 +112,10 @@ public final class ExplainRoutes {
         var stored = StoredEntity.newBuilder().setRevision(head);
         snapshot.ifPresent(loaded -> {
             var found = loaded.stored();
-            stored.setSnapshotRevision(Generations.shown(
-                            found.revision(), loaded.envelope().getSnapshot().getGeneration()))
+            stored.setSnapshotRevision(ShownRevision.of(
+                                    found.revision(),
+                                    loaded.envelope().getSnapshot().getGeneration())
+                            .value())
                     .setSnapshotTime(Timestamps.fromMillis(found.time().toEpochMilli()))
                     .setSnapshotBytes(found.record().size());
         });

@@ -2,12 +2,13 @@ package dev.parvi.runtime.management;
 
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.removal.Copies;
 import dev.parvi.core.removal.RetentionPass;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.OwnEvents;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.protobuf.RetentionView;
@@ -46,6 +47,7 @@ public final class RetentionRoutes {
         var view = RetentionView.newBuilder();
         types.values().forEach(type -> view.addTypes(status(type)));
         StateReplayer.join(Copies.read(logs))
+                .times()
                 .forEach((name, millis) -> view.putCopies(name, Timestamps.fromMillis(millis)));
         return ExplainRoutes.json(view);
     }
@@ -69,19 +71,23 @@ public final class RetentionRoutes {
     private TypeStorage.Builder status(EntityType<?, ?> type) {
         var storage = TypeStorage.newBuilder().setType(type.name());
         if (type.retention().isDeclared()) storage.setRetention(type.retention().toString());
+        if (RemovalReason.anyAppliesTo(type)) {
+            var replies = StateReplayer.join(RetentionPass.statusOfReplies(logs, type.name()));
+            storage.setHeld(replies.getLastHeld()).addAllReasons(replies.getLastReasonsList());
+        }
         if (type.retention().window() == null) return storage;
         var status = StateReplayer.join(RetentionPass.statusOf(logs, type.name()));
         if (status.getCompleteMillis() > 0) storage.setComplete(Timestamps.fromMillis(status.getCompleteMillis()));
         var reason = obstacle.get();
         if (!reason.isEmpty()) return storage.addReasons(reason);
         var isWorseNow = status.getHeld() > status.getLastHeld();
-        return storage.setHeld(isWorseNow ? status.getHeld() : status.getLastHeld())
+        return storage.setHeld(storage.getHeld() + (isWorseNow ? status.getHeld() : status.getLastHeld()))
                 .addAllReasons(isWorseNow ? status.getReasonsList() : status.getLastReasonsList());
     }
 
     private Answer release(Request request) {
         var name = request.bodyText().strip();
-        if (!StateReplayer.join(Copies.read(logs)).containsKey(name))
+        if (!StateReplayer.join(Copies.read(logs)).times().containsKey(name))
             return Answer.problem(
                     404,
                     "unknown-copy",
@@ -95,7 +101,7 @@ public final class RetentionRoutes {
             Logs logs, EntityType<?, ?> type, String entity, StoredEntity known) {
         if (!type.retention().isDeclared()) return CompletableFuture.completedFuture(known);
         var stored = known.toBuilder().setRetention(type.retention().toString());
-        var head = Generations.stored(known.getRevision());
+        var head = new ShownRevision(known.getRevision()).place();
         return logs.read(entity, 1, head, 1)
                 .thenCombine(logs.read(entity, Math.max(1, head), head, 1), (first, last) -> {
                     if (first.isEmpty() || last.isEmpty()) return stored.build();

@@ -10,6 +10,7 @@ const WHAT = {
   UNCHANGED: ({ name }) => `${name}: no change`,
   REJECTED: ({ name, detail }) => `${name}: rejected with ${detail}`,
   UNANSWERED: () => "a command without an outcome",
+  REMOVED: entry => `${entry.name || "a command"} whose outcome was removed`,
   SCHEDULED: ({ name, detail }) => `${name}: scheduled${detail && `, every ${detail}`}`,
   WITHDRAWN: ({ name }) => `${name}: cancelled, replaced, or sent with its own key`,
   PURGED: ({ name }) => `${name}: accepted, and purged with the entity`,

@@ -5,6 +5,7 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.positions.Withheld;
+import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.CommandView;
 import dev.parvi.protobuf.CommandView.Stage;
@@ -207,7 +208,7 @@ final class Diagnosis {
 
     private String advice(String consumer, String failure) {
         var command = "parvi consumers " + consumer;
-        if (consumer.startsWith("."))
+        if (Purger.isName(consumer))
             return "Its data stays until that consumer has continued. To purge it now, and never deliver what is left: "
                     + command + " --force " + name() + ".";
         if (Withheld.isDifference(failure))

@@ -1,16 +1,15 @@
 package dev.parvi.testkit.simulation;
 
-import dev.parvi.core.ownership.Ownership;
-import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.protobuf.schema.Retention;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,10 +18,6 @@ import java.util.random.RandomGenerator;
  * @param entities by the name of their type
  * @param nextRelease the consumers after an update; empty if there is none
  * @param horizon timers that are due later are not awaited
- * @param entityStores decorates the store of entities, for tests of the simulation itself
- * @param workerStores decorates that of workers and of the operator
- * @param ownerships decorates what permits entities to load and to answer
- * @param hasRoster false for nodes of an earlier release, whose answers may be outdated
  */
 public record Application(
         Map<String, Entity<?, ?>> entities,
@@ -32,13 +27,13 @@ public record Application(
         BiConsumer<EntityClient, RandomGenerator> clients,
         Consumer<SimulatedRun> invariant,
         Duration horizon,
-        UnaryOperator<DeliveryStore> entityStores,
-        UnaryOperator<DeliveryStore> workerStores,
-        UnaryOperator<Ownership> ownerships,
-        boolean hasRoster) {
-    boolean hasRetention() {
-        return entities.values().stream()
-                .anyMatch(entity -> entity.type().retention().isDeclared());
+        Surroundings surroundings) {
+    List<EntityType<?, ?>> types() {
+        return entities.values().stream().<EntityType<?, ?>>map(Entity::type).toList();
+    }
+
+    Retention retentionOf(String type) {
+        return surroundings.shortened.getOrDefault(type, entity(type).type().retention());
     }
 
     Entity<?, ?> entity(String type) {

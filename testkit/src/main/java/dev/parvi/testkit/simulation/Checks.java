@@ -1,9 +1,9 @@
 package dev.parvi.testkit.simulation;
 
 import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.delivery.StepLog;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
-import dev.parvi.core.outcomes.OutcomeLog;
-import dev.parvi.core.outcomes.RemovedKeys;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.entity.CommandOutcome;
@@ -14,12 +14,14 @@ import dev.parvi.entity.Origin;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,14 +35,24 @@ final class Checks {
     private final Disk disk;
     private final Application application;
     private final TimerChecks timers;
-    private final Map<Key, CommandOutcome> outcomes = new HashMap<>();
-    private final Set<Delivered> handled = new HashSet<>();
+    private final Map<Key, Timed<CommandOutcome>> outcomes = new HashMap<>();
+
+    /** When each event was first handled. */
+    private final Map<Delivered, Long> handled = new HashMap<>();
+
+    private final Set<String> forced = new HashSet<>();
+    private final Set<Key> lost = new HashSet<>();
     private final Set<String> resolved = new TreeSet<>();
 
     /** By entity, the highest revision in the reply to a command. */
     private final Map<String, Long> acknowledged = new HashMap<>();
 
-    /** Identifies a command of a consumer or timer. */
+    /** The places in the replies to commands with events, and when they were sent. */
+    private final Map<Key, Timed<Long>> replies = new LinkedHashMap<>();
+
+    private record Timed<T>(T value, long time) {}
+
+    /** Identifies a command. */
     record Key(String receiver, Origin origin, String key) {
         static Key of(EntityCommand command) {
             return new Key(command.entity(), command.origin(), command.idempotencyKey());
@@ -54,15 +66,33 @@ final class Checks {
         this.timers = new TimerChecks(loop, disk);
     }
 
-    /** Returns the checks for a copy of the disk. They know what has happened so far. */
-    Checks copyFor(Disk backup) {
-        var copy = new Checks(loop, backup, application);
-        copy.outcomes.putAll(outcomes);
-        copy.handled.addAll(handled);
+    /** Returns the checks for a copy that must have all from before the earliest time, and has nothing from after the latest. */
+    Checks forCopy(Disk other, long earliest, long latest) {
+        var copy = new Checks(loop, other, application);
+        replies.forEach((key, reply) -> {
+            if (reply.value <= other.history(key.receiver).size())
+                copy.acknowledged.merge(key.receiver, reply.value, Math::max);
+            else if (reply.time < earliest)
+                throw new AssertionError("the copy lacks revision " + reply.value + " of " + key.receiver
+                        + ", which was acknowledged before its cut");
+            else copy.lost.add(key);
+        });
+        outcomes.forEach((key, outcome) -> {
+            if (outcome.time < earliest) copy.outcomes.put(key, outcome);
+        });
+        handled.forEach((event, time) -> {
+            if (time <= latest
+                    && event.revision() <= other.history(event.entity()).size()) copy.handled.put(event, time);
+        });
         copy.resolved.addAll(resolved);
-        copy.acknowledged.putAll(acknowledged);
-        copy.timers.addAll(timers);
+        copy.forced.addAll(forced);
+        copy.timers.addAll(timers, copy.handled::containsKey, latest);
         return copy;
+    }
+
+    /** Returns whether the store has lost a command that was acknowledged. */
+    boolean hasLost(EntityCommand command) {
+        return lost.contains(Key.of(command));
     }
 
     TimerChecks timers() {
@@ -72,8 +102,8 @@ final class Checks {
     /** No key is applied twice, and none is both applied and stored as an outcome without events. */
     void onStored(Logs.Entry entry) {
         var isEntity = Disk.isEntity(entry.log());
-        if (!entry.event().hasOutcome() || !isEntity && !entry.log().startsWith(OutcomeLog.PREFIX)) return;
-        var entity = isEntity ? entry.log() : entry.log().substring(OutcomeLog.PREFIX.length());
+        if (!entry.event().hasOutcome() || !isEntity && DataKind.of(entry.log()) != DataKind.OUTCOMES) return;
+        var entity = DataKind.entityOf(entry.log());
         var outcome = entry.event().getOutcome();
         // A purge stores outcomes again, without their content.
         if (outcome.getRequestDigest().isEmpty()) return;
@@ -82,7 +112,7 @@ final class Checks {
                 loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity
                         + (isEntity ? " twice" : ", and has another outcome too"));
         if (!isEntity) return;
-        for (var earlier : disk.history(OutcomeLog.PREFIX + entity))
+        for (var earlier : disk.history(DataKind.OUTCOMES.logOf(entity)))
             if (isSameCommand(earlier.event().getOutcome(), outcome, false))
                 loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity
                         + ", and has another outcome too");
@@ -127,16 +157,24 @@ final class Checks {
     /** Checks an answer that a node sends. */
     void onAnswered(Pending pending, CommandOutcome outcome, int events) {
         var command = pending.command();
-        if (application.hasRoster()) requireCurrent(pending, outcome);
+        if (application.surroundings().hasRoster) requireCurrent(pending, outcome);
         if (outcome instanceof CommandOutcome.Completed completed
-                && !command.method().isQuery()) acknowledged.merge(command.entity(), completed.revision(), Math::max);
+                && !command.method().isQuery()) {
+            acknowledged.merge(command.entity(), placeOf(completed), Math::max);
+            if (events > 0 || completed.replayed() && !command.hasFinalOutcome())
+                replies.putIfAbsent(Key.of(command), new Timed<>(placeOf(completed), loop.now()));
+        }
         requireLasting(command, outcome, events);
+    }
+
+    private static long placeOf(CommandOutcome.Completed completed) {
+        return new ShownRevision(completed.revision()).place();
     }
 
     /** An answer reflects every command that was acknowledged before its request began. Only a repeated command gets an earlier outcome. */
     private void requireCurrent(Pending pending, CommandOutcome outcome) {
         long revision = outcome.fold(
-                completed -> completed.replayed() ? Pending.UNDECIDED : completed.revision(),
+                completed -> completed.replayed() ? Pending.UNDECIDED : placeOf(completed),
                 rejection -> pending.decidedAt(),
                 notServing -> Pending.UNDECIDED,
                 unknown -> Pending.UNDECIDED);
@@ -148,19 +186,21 @@ final class Checks {
 
     /** Acknowledged events are stored, and all attempts of a consumer's command get the same outcome. */
     private void requireLasting(EntityCommand command, CommandOutcome outcome, int events) {
-        if (outcome instanceof CommandOutcome.Completed completed && !isStored(command, completed.revision(), events))
+        if (outcome instanceof CommandOutcome.Completed completed && !isStored(command, placeOf(completed), events))
             loop.fail(Lines.of(command) + " was acknowledged, but is not stored");
         if (!command.hasFinalOutcome()) return;
         // The sender finds out what an expired key means. A query whose answer was removed may get a new one.
         if (outcome instanceof Rejection expired && expired.code() == Rejection.Code.KEY_EXPIRED) return;
         if (command.method().isQuery()
                 && hasRetention(command.entity())
-                && disk.erased(OutcomeLog.PREFIX + command.entity()) > 0) return;
+                && disk.erased(DataKind.OUTCOMES.logOf(command.entity())) > 0) return;
         var isFinal = RetryPolicy.of(command, outcome) == RetryPolicy.Verdict.FINAL;
         if (isFinal || outcome instanceof Rejection rejection && rejection.code() == Rejection.Code.KEY_REUSED)
             timers.onAnswered(command);
-        var first = isFinal ? outcomes.putIfAbsent(Key.of(command), outcome) : null;
-        var mayLackReply = mayLackReplies(command.entity()) || disk.head(RemovedKeys.PREFIX + command.entity()) > 0;
+        var known = isFinal ? outcomes.putIfAbsent(Key.of(command), new Timed<>(outcome, loop.now())) : null;
+        var first = known == null ? null : known.value;
+        var mayLackReply = mayLackReplies(command.entity())
+                || !disk.history(DataKind.REMOVED_KEYS.logOf(command.entity())).isEmpty();
         if (first != null && !isSame(first, outcome, mayLackReply))
             loop.fail(Lines.of(command) + " has two outcomes: " + Lines.of(first) + ", and then " + Lines.of(outcome));
     }
@@ -195,30 +235,68 @@ final class Checks {
 
     /** Consumers do not get the checkpoint of an idle entity. */
     private boolean isHandled(Delivered event) {
-        return handled.contains(event)
+        return handled.containsKey(event)
                 || disk.history(event.entity()).get((int) event.revision() - 1).has(IdleEntity.getDefaultInstance());
     }
 
     void onHandled(Delivered event, DeliveryContext context, boolean mayDiffer) {
-        handled.add(event);
+        handled.putIfAbsent(event, loop.now());
         timers.onHandled(event, context, mayDiffer);
     }
 
     void onResolved(Delivered event, Positions.Resolution resolution) {
         resolved.add(event.entity());
-        timers.exempt(event);
-        if (resolution == Positions.Resolution.SKIP) handled.add(event);
+        timers.exempt(event.entity());
+        if (resolution == Positions.Resolution.SKIP) handled.putIfAbsent(event, loop.now());
     }
 
-    /** No event is purged before it is handled. A consumer that a release adds during a purge cannot expect that. */
+    /** The processes of the entity stay unfinished, and so may those that have sent it commands. */
+    void onForcedPurge(String entity) {
+        forced.add(entity);
+    }
+
+    boolean hasForcedPurges() {
+        return !forced.isEmpty();
+    }
+
+    /** Returns the entities whose processes an operator has disturbed. */
+    private Set<String> disturbed() {
+        var all = new TreeSet<>(forced);
+        for (var entity : forced)
+            for (var log : List.of(entity, DataKind.OUTCOMES.logOf(entity)))
+                for (var outcome : Logs.outcomesOf(disk.history(log)))
+                    Origin.of(outcome).event().ifPresent(event -> all.add(event.entity()));
+        return all;
+    }
+
+    /** Checks the timers, and returns what the invariants get. */
+    SimulatedRun atEnd(List<EventConsumer<?>> consumers, List<EventConsumer<?>> gone, long horizonMillis) {
+        disturbed().forEach(timers::exempt);
+        timers.atEnd(consumers, horizonMillis);
+        var events = new TreeMap<String, List<EventRecord>>();
+        var all = disturbed();
+        all.addAll(resolved);
+        for (var entity : disk.entities()) {
+            events.put(
+                    entity, disk.history(entity).stream().map(Logs.Entry::event).toList());
+            // A consumer that a release has dropped may have left its process unfinished.
+            for (var consumer : gone)
+                if (!disk.history(DataKind.STEPS.logOf(consumer.name(), entity)).isEmpty()) all.add(entity);
+        }
+        return new SimulatedRun(events, all, disk::contains);
+    }
+
+    /** No event is purged before it is handled.  */
     void onPurge(String entity, long revision, List<EventConsumer<?>> consumers) {
-        if (disk.read(entity, revision + 1, revision + 1, 1).stream()
+        if (disk.history(entity).stream()
+                .skip(revision)
+                .limit(1)
                 .noneMatch(first -> OwnEvents.needsNoPast(first.event())))
             loop.fail(
                     entity + " was removed up to " + revision + ", although the next event does not contain its state");
-        var names = Cluster.namesOf(Disk.typeOf(entity), application.consumers());
+
         for (var consumer : consumers) {
-            var event = names.contains(consumer.name()) ? unhandled(consumer, entity, revision) : null;
+            var event = forced.contains(entity) ? null : unhandled(consumer, entity, revision);
             if (event != null) loop.fail(event + " was purged before it was handled");
         }
     }
@@ -231,8 +309,8 @@ final class Checks {
         return null;
     }
 
-    boolean mayLackReplies(String entity) {
-        return disk.isDeleted(entity) || disk.forgotten(entity) > 0;
+    private boolean mayLackReplies(String entity) {
+        return disk.forgotten(entity) > 0;
     }
 
     /** Returns an event that is not handled or a purge that has not ended, or null. */
@@ -240,22 +318,17 @@ final class Checks {
     String unfinished(List<EventConsumer<?>> consumers) {
         for (var entity : disk.entities()) {
             for (var consumer : consumers) {
-                var event = unhandled(consumer, entity, disk.head(entity));
+                var event = unhandled(consumer, entity, disk.history(entity).size());
                 if (event != null) return event + " is not handled";
             }
             if (disk.erased(entity) < disk.forgotten(entity) - 1)
-                return entity + " has forgotten events that are still stored";
-            if (disk.isDeleted(entity) && disk.erased(entity) < disk.head(entity) - 1)
-                return entity + " is deleted, but not purged";
+                return entity + " has deleted or erased events that are still stored";
         }
+        for (var log : disk.logs())
+            if (DataKind.of(log) == DataKind.STEPS)
+                for (var entry : disk.remaining(log))
+                    if (StepLog.placeOf(entry) < disk.forgotten(DataKind.entityOf(log)))
+                        return log + " has steps of deleted or erased events";
         return null;
-    }
-
-    SimulatedRun histories() {
-        var events = new TreeMap<String, List<EventRecord>>();
-        for (var entity : disk.entities())
-            events.put(
-                    entity, disk.history(entity).stream().map(Logs.Entry::event).toList());
-        return new SimulatedRun(events, resolved);
     }
 }

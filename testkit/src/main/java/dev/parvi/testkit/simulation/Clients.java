@@ -7,14 +7,21 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.KeyTimes;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.util.Futures;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends the commands of clients, and repeats each with its key until it has an outcome, also across restores. */
+/** Sends the commands of clients, and repeats each with its key until it has an outcome, also across restores. After one, it first repeats what was lost. */
 final class Clients implements EntityClient {
     private final Run run;
     private final SimulatedNode machine;
+    /** In the order of their replies. */
+    private final List<EntityCommand> acknowledged = new ArrayList<>();
+
+    private boolean isRepeating;
     private int sent;
     private int open;
 
@@ -33,8 +40,27 @@ final class Clients implements EntityClient {
         run.loop().trace(() -> "a client sends " + Lines.of(keyed));
         var answer = new CompletableFuture<CommandOutcome>();
         open++;
-        send(keyed, 1, answer);
+        var unused = answer.thenAccept(outcome -> {
+            if (outcome instanceof CommandOutcome.Completed && !keyed.method().isQuery()) acknowledged.add(keyed);
+        });
+        send(keyed, 1, false, answer);
         return answer;
+    }
+
+    /** Repeats the acknowledged commands that the store lacks, in their order. Other commands wait meanwhile. */
+    CompletableFuture<Void> repeatLost(boolean mayLose) {
+        var lost = acknowledged.stream()
+                .filter(command -> mayLose && run.cluster().checks().hasLost(command))
+                .toList();
+        isRepeating = true;
+        return Futures.inTurn(lost, command -> {
+                    run.loop().trace(() -> "a client repeats " + Lines.of(command));
+                    var answer = new CompletableFuture<CommandOutcome>();
+                    open++;
+                    send(command.again(), 1, true, answer);
+                    return answer.thenAccept(outcome -> {});
+                })
+                .thenRun(() -> isRepeating = false);
     }
 
     private String nextKey(EntityCommand command) {
@@ -44,12 +70,17 @@ final class Clients implements EntityClient {
                 : Integer.toString(sent);
     }
 
-    private void send(EntityCommand command, int attempts, CompletableFuture<CommandOutcome> answer) {
+    private void send(EntityCommand command, int attempts, boolean wasLost, CompletableFuture<CommandOutcome> answer) {
+        if (isRepeating && !wasLost) {
+            machine.after(500, () -> send(command, attempts, false, answer));
+            return;
+        }
         var deadline = Instant.ofEpochMilli(machine.millis()).plus(RetryPolicy.ATTEMPT_MAX);
         var unused = run.cluster().send(machine, command.withDeadline(deadline)).thenAccept(outcome -> {
             if (outcome instanceof NotServing || outcome instanceof OutcomeUnknown) {
                 machine.after(
-                        RetryPolicy.pause(attempts).toMillis(), () -> send(command.again(), attempts + 1, answer));
+                        RetryPolicy.pause(attempts).toMillis(),
+                        () -> send(command.again(), attempts + 1, wasLost, answer));
             } else {
                 open--;
                 answer.complete(outcome);

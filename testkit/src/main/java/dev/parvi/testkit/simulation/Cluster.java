@@ -2,6 +2,7 @@ package dev.parvi.testkit.simulation;
 
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.ownership.Roster;
+import dev.parvi.core.positions.Workers;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.CommandOutcome;
@@ -9,6 +10,8 @@ import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredRole;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -16,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes on one store. Each entity and each worker has a node that owns it, but others may believe the same. */
@@ -26,6 +28,7 @@ final class Cluster {
     private final Network network;
     private final Disk disk;
     private final SimulatedFeed feed;
+    private final long generation;
     private final Checks checks;
     private final Operator operator;
     private final Sharding sharding;
@@ -39,22 +42,42 @@ final class Cluster {
 
     private final List<WorkerCopy> workers = new ArrayList<>();
 
-    Cluster(Run run, Disk disk, Checks checks, int number) {
+    private boolean runsConsumers;
+    private boolean isEnding;
+
+    Cluster(Run run, Disk disk, Checks checks) {
         this.run = run;
         this.loop = run.loop();
         this.network = run.network();
         this.disk = disk;
-        this.feed = new SimulatedFeed(loop, network, disk, number);
+        this.feed = disk.feed();
+        this.generation = StoredRole.read(disk).join().role().getGeneration();
         this.checks = checks;
         this.operator = new Operator(run, this);
         this.sharding = deployment().hasRoster() ? new RosterSharding(this, run.size()) : new LooseSharding(this);
     }
 
+    /** Starts the nodes without their consumers. */
     void start() {
+        direct().claim("simulated", "", false).join();
         for (var n = 0; n < run.size(); n++) nodes.add(newNode());
         sharding.onStarted(nodes);
+    }
+
+    void resume() {
+        runsConsumers = true;
         assign();
         Removals.start(this);
+    }
+
+    /** Returns the store without delays and faults. */
+    EventStore direct() {
+        return StoreRequest.storeOf(disk, request -> request.executeOn(disk));
+    }
+
+    /** Nodes that end are not replaced any more. */
+    void beginToEnd() {
+        isEnding = true;
     }
 
     private SimulatedNode newNode() {
@@ -72,7 +95,7 @@ final class Cluster {
 
     /** Replaces a node by one of the current release. Its workers move at once, even if it is still ending. */
     void restart(SimulatedNode node, boolean isGraceful) {
-        if (!nodes.contains(node)) return;
+        if (!nodes.contains(node) || isEnding) return;
         replace(node, isGraceful ? "leaves" : "crashes");
         if (isGraceful) leave(node);
         else end(node);
@@ -87,7 +110,7 @@ final class Cluster {
 
     /** Replaces a node that still runs, and continues with its entities and workers until the delay is over. */
     void remove(SimulatedNode node, long delay) {
-        if (!nodes.contains(node)) return;
+        if (!nodes.contains(node) || isEnding) return;
         replace(node, "is lost to the cluster");
         sharding.onLost(node);
         loop.after(network.awaited(delay), () -> {
@@ -129,26 +152,39 @@ final class Cluster {
         assign();
     }
 
+    /** Idle workers only cost time, so most start when they first have something to do. */
     private void assign() {
+        if (!runsConsumers || nodes.isEmpty()) return;
         workers.removeIf(WorkerCopy::hasEnded);
         var first = loop.below(nodes.size());
         for (var n = 0; n < nodes.size(); n++) {
             var node = nodes.get((first + n) % nodes.size());
-            for (var consumer : node.consumers()) assign(consumer.name(), consumer, node);
+            for (var consumer : node.consumers())
+                if (!consumer.receivesOldEvents())
+                    for (var quarter : Workers.quarters())
+                        assign(consumer.type().name(), consumer, quarter, node);
         }
-        var node = loop.oneOf(nodes);
-        for (var entity : application().entities().values())
-            if (Purger.isNeededFor(entity.type()))
-                assign(Purger.nameOf(entity.type()), new Purger<>(entity.type(), node.store()), node);
+        disk.entities().forEach(this::assignFor);
     }
 
-    private void assign(String name, EventConsumer<?> consumer, SimulatedNode node) {
-        for (var number = 0; number < run.workers(); number++) {
-            if (assigned.containsKey(name + "/" + number)) continue;
-            var worker = new WorkerCopy(node, this, consumer, number);
-            assigned.put(name + "/" + number, worker);
-            workers.add(worker);
+    private void assignFor(String entity) {
+        if (!runsConsumers || nodes.isEmpty()) return;
+        var type = Disk.typeOf(entity);
+        var first = loop.below(nodes.size());
+        for (var n = 0; n < nodes.size(); n++) {
+            var node = nodes.get((first + n) % nodes.size());
+            for (var consumer : node.consumers())
+                if (consumer.type().name().equals(type)) assign(type, consumer, workerOf(entity), node);
         }
+        if (disk.forgotten(entity) > 0) assign(type, null, workerOf(entity), nodes.get(first));
+    }
+
+    private void assign(String type, @Nullable EventConsumer<?> consumer, int number, SimulatedNode node) {
+        assigned.computeIfAbsent((consumer == null ? Purger.nameOf(type) : consumer.name()) + "/" + number, first -> {
+            var worker = new WorkerCopy(node, this, type, consumer, number);
+            workers.add(worker);
+            return worker;
+        });
     }
 
     /** Sends one attempt. It ends with an answer or at its time limit. */
@@ -173,16 +209,21 @@ final class Cluster {
         node.after(delay, () -> sharding.deliver(node, pending));
     }
 
-    /** Adds the new events of an entity to the feed, and perhaps some of its events once more. */
-    void onStored(SimulatedNode node, String entity, long revision) {
+    /** Wakes the workers of an entity for its new events, and perhaps adds some of its events to the feed once more. */
+    void onStored(SimulatedNode node, String entity) {
         run.onStored(node);
         if (entity.equals(Roster.LOG)) alertMembers();
         if (!Disk.isEntity(entity)) return;
-        alertAfter(feed.add(entity, revision), entity);
+        assignFor(entity);
+        alertAfter(feed.delay(), entity);
         if (network.repeats())
             loop.after(
                     network.longDelay(),
-                    () -> alertAfter(feed.add(entity, 1 + loop.below((int) disk.head(entity))), entity));
+                    () -> repeat(entity, 1 + loop.below(disk.history(entity).size())));
+    }
+
+    void repeat(String entity, long revision) {
+        alertAfter(disk.write(store -> store.feed().repeat(entity, revision)), entity);
     }
 
     void onTimer(SimulatedNode node, Schedule.Timer timer) {
@@ -212,9 +253,8 @@ final class Cluster {
     private List<WorkerCopy> workersOf(String entity) {
         var type = Disk.typeOf(entity);
         return workers.stream()
-                .filter(worker -> worker.number() == workerOf(entity)
-                        && worker.consumer().type().name().equals(type)
-                        && (!(worker.consumer() instanceof Purger) || checks.mayLackReplies(entity)))
+                .filter(worker ->
+                        worker.number() == workerOf(entity) && worker.type().equals(type))
                 .toList();
     }
 
@@ -229,33 +269,37 @@ final class Cluster {
         workers.forEach(WorkerCopy::alert);
     }
 
-    /** Returns the names of all consumers that should run, also of the built-in ones. */
-    List<String> running() {
-        return assigned.values().stream()
-                .map(worker -> worker.consumer().name())
-                .distinct()
-                .toList();
+    /** Returns the workers that should run. */
+    List<WorkerCopy> running() {
+        return List.copyOf(assigned.values());
     }
 
     /** Returns a consumer whose stored position has not passed all its events, as after a reset, or null. */
     @Nullable
     String behind() {
-        for (var consumer : consumers())
-            for (var worker = 0; worker < run.workers(); worker++) {
-                var cursor = disk.position(consumer.name(), worker).getCursor();
-                if (!feed.isAtEnd(entitiesOf(worker, consumer.type().name()), cursor))
-                    return consumer.name() + " has not read the feed to its end";
-            }
+        for (var worker : assigned.values())
+            if (!Purger.isName(worker.name())
+                    && !feed.isAtEnd(
+                            worker.number(),
+                            worker.type(),
+                            disk.position(worker.name(), worker.number()).getCursor()))
+                return worker.name() + " has not read the feed to its end";
         return null;
     }
 
-    Predicate<String> entitiesOf(int worker, String type) {
-        return entity -> workerOf(entity) == worker && Disk.typeOf(entity).equals(type);
+    int workerOf(String entity) {
+        return Workers.quarterOf(feed.sliceOf(entity));
     }
 
-    /** Entities belong to few workers, because idle ones only cost time. */
-    int workerOf(String entity) {
-        return Math.floorMod(entity.hashCode(), run.workers());
+    boolean isAbandoned(String consumer) {
+        return processes.values().stream()
+                .noneMatch(node -> !node.hasCrashed()
+                        && node.consumers().stream()
+                                .anyMatch(each -> each.name().equals(consumer)));
+    }
+
+    long generation() {
+        return generation;
     }
 
     static List<String> namesOf(String entityType, Collection<EventConsumer<?>> consumers) {
@@ -265,13 +309,13 @@ final class Cluster {
                 .toList();
     }
 
-    /** Returns the consumers that the store knows: those of all releases that run. */
-    List<EventConsumer<?>> consumers() {
-        return run.declared();
+    List<EventConsumer<?>> lastingConsumers() {
+        return run.releases().lasting();
     }
 
-    boolean isUpdated() {
-        return run.isUpdated();
+    /** Returns whether a delivery may differ from an earlier one, after a new release or a forced purge. */
+    boolean mayDiffer() {
+        return run.releases().hasChanged() || checks.hasForcedPurges();
     }
 
     boolean skipsPolls() {

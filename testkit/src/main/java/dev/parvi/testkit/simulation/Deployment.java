@@ -9,7 +9,7 @@ package dev.parvi.testkit.simulation;
  */
 record Deployment(boolean hasRoster, boolean storeChecksRoster, boolean sharesFolder) {
     static Deployment of(Application application, EventLoop loop) {
-        return application.hasRoster()
+        return application.surroundings().hasRoster
                 ? new Deployment(true, loop.chance(50), loop.chance(50))
                 : new Deployment(false, false, false);
     }

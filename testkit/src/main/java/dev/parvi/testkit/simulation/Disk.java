@@ -1,51 +1,144 @@
 package dev.parvi.testkit.simulation;
 
+import com.google.protobuf.ByteString;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs.Entry;
-import dev.parvi.core.outcomes.OutcomeLog;
+import dev.parvi.core.memory.InMemoryStore;
 import dev.parvi.core.ownership.Roster;
-import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
-import dev.parvi.entity.KeySpelling;
+import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Futures;
+import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ConsumerPosition;
-import dev.parvi.protobuf.EventRecord;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The logs and timers of a store. Purged events remain for the checks, but cannot be read. */
-final class Disk {
+/** The store in memory, with a {@link SimulatedFeed}. For the checks, it also remembers the events that were removed. */
+final class Disk extends InMemoryStore {
     private static final Log EMPTY = new Log();
 
+    private final EventLoop loop;
+    private final SimulatedFeed feed;
     private final Map<String, Log> logs = new LinkedHashMap<>();
-    private final Map<String, StoredTimers> timers = new LinkedHashMap<>();
+
+    /** What a replica gets, in order. */
+    private final List<Consumer<Disk>> writes = new ArrayList<>();
+
     private Roster roster = Roster.NONE;
 
-    /** Returns a copy of everything. */
-    Disk copy() {
-        var copy = new Disk();
-        logs.forEach((name, log) -> copy.logs.put(name, log.copy()));
-        timers.forEach((owner, stored) -> copy.timers.put(owner, stored.copy()));
-        return copy;
+    Disk(EventLoop loop, Network network, int server) {
+        this.loop = loop;
+        this.feed = new SimulatedFeed(loop, network, this, server);
     }
 
-    /** Removes what an export without the progress of consumers leaves out, such as that of an earlier release. Timers of removed events remain. */
-    void keepExported(boolean hasRetention) {
-        if (!hasRetention) timers.clear();
-        logs.keySet().removeIf(name -> name.startsWith(PositionLog.PREFIX) || name.equals(Roster.LOG));
-        logs.forEach((name, log) -> {
-            if (name.startsWith(OutcomeLog.PREFIX))
-                log.entries.replaceAll(entry -> new Entry(name, entry.revision(), OutcomeLog.withoutIntent(entry)));
-        });
+    /** Changes this store, and later its replica. */
+    <T> T write(Function<Disk, T> change) {
+        writes.add(change::apply);
+        return change.apply(this);
     }
 
+    /** Gives an empty store all writes so far. */
+    void replicateTo(Disk replica) {
+        writes.forEach(write -> write.accept(replica));
+    }
+
+    /** Takes the removed events and the times from the store that this one is a copy of. Returns an event that differs, or null. */
+    @Nullable
+    Entry continueHistoryOf(Disk original) {
+        for (var each : logs.entrySet()) {
+            if (DataKind.of(each.getKey()).copy() != DataKind.Copy.ENTRIES) continue;
+            var own = each.getValue();
+            var earlier = original.log(each.getKey());
+            for (var n = 0; n < own.entries.size() && (isEntity(each.getKey()) || n < earlier.entries.size()); n++) {
+                var isKnown = n < earlier.entries.size()
+                        && (n < own.erased || own.entries.get(n).equals(earlier.entries.get(n)));
+                if (!isKnown && isEntity(each.getKey())) return own.entries.get(n);
+                own.entries.set(n, earlier.entries.get(n));
+                own.times.set(n, earlier.times.get(n));
+            }
+        }
+        return null;
+    }
+
+    @Override
+    protected void onStored(List<StoredEvent> events) {
+        for (var event : events) {
+            var log = logs.computeIfAbsent(event.entity(), first -> new Log());
+            log.entries.add(new Entry(event.entity(), event.revision(), StoredEvents.record(event)));
+            log.times.add(loop.now());
+        }
+        feed.add(events);
+    }
+
+    /** Lost fences are expected here, and not worth a log line. */
+    @Override
+    protected void onAnswered(Append append, AppendResult result) {}
+
+    @Override
+    public CompletableFuture<Void> deleteTo(String name, long revision) {
+        var log = logs.get(name);
+        if (log != null) log.erased = Math.max(log.erased, Math.min(revision, log.entries.size()));
+        return super.deleteTo(name, revision);
+    }
+
+    @Override
+    public CompletableFuture<FeedPage> feed(Slices slices, String prefix, String cursor, int max) {
+        return Futures.done().thenApply(begun -> feed.read(slices, prefix, cursor, max));
+    }
+
+    @Override
+    public CompletableFuture<String> feedEnd() {
+        return CompletableFuture.completedFuture(feed.end());
+    }
+
+    @Override
+    public boolean isFeedPrompt() {
+        return feed.isPrompt();
+    }
+
+    @Override
+    public CompletableFuture<Long> nextInFeed(String entity, String cursor) {
+        return CompletableFuture.completedFuture(feed.next(entity, cursor));
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitFeed() {
+        var fed = new CompletableFuture<Void>();
+        loop.after(feed.delay(), () -> fed.complete(null));
+        return fed;
+    }
+
+    /** One listing takes less time than several. */
+    @Override
+    public boolean listsByPrefix() {
+        return false;
+    }
+
+    SimulatedFeed feed() {
+        return feed;
+    }
+
+    /** Returns false for Parvi's own logs and for other persistent actors. */
     static boolean isEntity(String log) {
-        return log.charAt(0) != '.';
+        return DataKind.isEntity(log) && !typeOf(log).isEmpty();
     }
 
     static String typeOf(String entity) {
         return EntityName.parse(entity).type();
+    }
+
+    Set<String> logs() {
+        return logs.keySet();
     }
 
     /** Returns the ids, with their types, of all entities that have events. */
@@ -53,29 +146,17 @@ final class Disk {
         return logs.keySet().stream().filter(Disk::isEntity).toList();
     }
 
-    /** Returns the logs with this prefix after the cursor, in the order of their names. */
-    List<DeliveryStore.Extent> list(String prefix, String cursor, int max) {
-        return logs.keySet().stream()
-                .filter(name -> name.startsWith(prefix) && name.compareTo(cursor) > 0)
-                .sorted()
-                .limit(max)
-                .map(name -> new DeliveryStore.Extent(name, head(name), erased(name)))
-                .toList();
-    }
-
     boolean isDeleted(String entity) {
         var history = history(entity);
         return !history.isEmpty() && history.get(history.size() - 1).isTombstone();
     }
 
-    /** Returns the place of the entity's last erasure or expiry, or 0. */
+    /** Returns the place of the entity's deletion, or of its last erasure or expiry, or 0. */
     long forgotten(String entity) {
         var history = history(entity);
-        return history.isEmpty() ? 0 : history.get(history.size() - 1).event().getForgotten();
-    }
-
-    long head(String log) {
-        return history(log).size();
+        return history.isEmpty() || isDeleted(entity)
+                ? history.size()
+                : history.get(history.size() - 1).event().getForgotten();
     }
 
     /** Returns the head that the log had just before this time. */
@@ -93,40 +174,25 @@ final class Disk {
         return log(log).entries;
     }
 
-    List<Entry> read(String log, long from, long to, int max) {
-        var first = Math.max(from - 1, erased(log));
-        var end = Math.min(Math.min(to, head(log)), first + max);
-        return first >= end ? List.of() : List.copyOf(history(log).subList((int) first, (int) end));
+    List<Entry> remaining(String log) {
+        return history(log).subList((int) erased(log), history(log).size());
     }
 
-    List<Entry> find(String log, String key, long head) {
-        var found = new ArrayList<Entry>(1);
-        for (var entry : read(log, 1, head, Integer.MAX_VALUE))
-            if (KeySpelling.isSame(entry.event().getOutcome().getIdempotencyKey(), key)) found.add(entry);
-        return found;
-    }
-
-    Entry append(String name, EventRecord event, long time) {
-        var log = logs.computeIfAbsent(name, first -> new Log());
-        var entry = new Entry(name, log.entries.size() + 1, event);
-        log.entries.add(entry);
-        log.times.add(time);
-        return entry;
-    }
-
-    void erase(String name, long revision) {
-        var log = logs.get(name);
-        if (log != null) log.erased = Math.max(log.erased, Math.min(revision, log.entries.size()));
+    /** Returns whether any remaining event or timer has these bytes. */
+    boolean contains(String text) {
+        var wanted = ByteString.copyFromUtf8(text).toString(StandardCharsets.ISO_8859_1);
+        return logs.keySet().stream()
+                .flatMap(log -> Stream.concat(
+                        remaining(log).stream().map(entry -> entry.event().toByteString()),
+                        timers().earliest(log, Integer.MAX_VALUE).join().stream()
+                                .map(Schedule.Timer::command)))
+                .anyMatch(bytes -> bytes.toString(StandardCharsets.ISO_8859_1).contains(wanted));
     }
 
     Roster roster() {
         var entries = history(Roster.LOG);
         if (roster.revision() != entries.size()) roster = Roster.of(entries.get(entries.size() - 1));
         return roster;
-    }
-
-    StoredTimers timers(String owner) {
-        return timers.computeIfAbsent(owner, first -> new StoredTimers());
     }
 
     /** Returns the last position of a worker, or the default. */
@@ -139,7 +205,7 @@ final class Disk {
     }
 
     static String ownerOf(String consumer, int worker) {
-        return PositionLog.PREFIX + consumer + "/" + PositionLog.slicesOf(worker);
+        return DataKind.POSITIONS.logOf(consumer, PositionLog.slicesOf(worker));
     }
 
     private Log log(String name) {
@@ -150,13 +216,5 @@ final class Disk {
         private final List<Entry> entries = new ArrayList<>();
         private final List<Long> times = new ArrayList<>();
         private long erased;
-
-        Log copy() {
-            var copy = new Log();
-            copy.entries.addAll(entries);
-            copy.times.addAll(times);
-            copy.erased = erased;
-            return copy;
-        }
     }
 }

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Runs tasks in virtual time, until a check fails. Times are milliseconds since the start. */
@@ -13,6 +16,7 @@ final class EventLoop {
     static final long START_MILLIS = 1_893_456_000_000L;
 
     private static final int STEPS_MAX = 1_000_000;
+    private static final Pattern COPY = Pattern.compile("(export|standby):[-0-9a-f]{36}");
 
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private final SplittableRandom random;
@@ -33,6 +37,10 @@ final class EventLoop {
         return now;
     }
 
+    long millis() {
+        return START_MILLIS + now;
+    }
+
     void after(long delay, Runnable task) {
         tasks.add(new Task(now + Math.max(0, delay), added++, task));
     }
@@ -40,8 +48,26 @@ final class EventLoop {
     /** Returns the first violation, or null if there is none. */
     @Nullable
     AssertionError run() {
+        runUntil(() -> false);
+        return violation;
+    }
+
+    /** Runs the other tasks while the current one blocks. Throws if the run ends meanwhile. */
+    <T> CompletableFuture<T> await(CompletableFuture<T> work) {
+        runUntil(work::isDone);
+        if (isOver) throw new Network.Fault("the run has ended");
+        return work;
+    }
+
+    void sleep(long millis) {
+        var passed = new CompletableFuture<Void>();
+        after(millis, () -> passed.complete(null));
+        var unused = await(passed);
+    }
+
+    private void runUntil(BooleanSupplier isDone) {
         try {
-            while (!isOver) {
+            while (!isOver && !isDone.getAsBoolean()) {
                 var next = tasks.remove();
                 now = next.time;
                 next.code.run();
@@ -51,8 +77,8 @@ final class EventLoop {
             if (violation == null)
                 violation = new AssertionError(
                         thrown instanceof AssertionError ? thrown.getMessage() : thrown.toString(), thrown);
+            end();
         }
-        return violation;
     }
 
     void countStep() {
@@ -71,7 +97,13 @@ final class EventLoop {
     }
 
     void trace(Supplier<String> line) {
-        if (trace != null) trace.add(String.format(Locale.ROOT, "%8.3f  %s", now / 1000.0, line.get()));
+        // Copies have random names.
+        if (trace != null)
+            trace.add(String.format(
+                    Locale.ROOT,
+                    "%8.3f  %s",
+                    now / 1000.0,
+                    COPY.matcher(line.get()).replaceAll("$1")));
     }
 
     SplittableRandom random() {

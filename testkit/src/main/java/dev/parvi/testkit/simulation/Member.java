@@ -41,7 +41,7 @@ final class Member implements MembershipHost, Ownership {
         this.node = node;
         this.cluster = cluster;
         this.loop = cluster.loop();
-        this.logs = new StoreConnection(node, cluster);
+        this.logs = new StoreConnection(node, cluster).store();
         this.membership = new StoreMembership(
                 this, StoreMember.newBuilder().setId(node.id()).build(), "simulated", quorums);
     }
@@ -168,7 +168,8 @@ final class Member implements MembershipHost, Ownership {
 
     @Override
     public void onExcluded(String reason) {
-        loop.trace(() -> node + " must end, because " + reason);
+        // The id of a store is random, and a seed must repeat exactly.
+        loop.trace(() -> node + " must end, because " + reason.replaceAll(" \\([-0-9a-f]{36}\\)", ""));
         hasEnded = true;
         loop.after(0, () -> cluster.remove(node, loop.below(3_000)));
     }

@@ -2,12 +2,14 @@ package dev.parvi.testkit.simulation;
 
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Withheld;
+import dev.parvi.core.positions.Workers;
+import dev.parvi.core.removal.Purger;
+import dev.parvi.entity.util.Futures;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Does what the manual asks of an operator, after a while and through the same unreliable network. Checks that nothing else needs one. */
@@ -23,6 +25,7 @@ final class Operator {
     private final Map<String, Predicate<String>> barred = new HashMap<>();
 
     private int requests;
+    private boolean mayStop;
 
     Operator(Run run, Cluster cluster) {
         this.run = run;
@@ -37,29 +40,43 @@ final class Operator {
         console.crash();
     }
 
-    /** Marks the types of the entities on the disk as imported, as an import does before nodes start. */
-    void afterImport(Runnable then) {
-        var types = disk.entities().stream().map(Disk::typeOf).distinct().toList();
-        for (var consumer : cluster.consumers())
-            if (types.contains(consumer.type().name())) barred.put(consumer.name(), entity -> true);
-        var marks = types.stream().map(type -> insist(() -> Positions.beforeImport(console.store(), type)));
-        var unused = CompletableFuture.allOf(marks.toArray(CompletableFuture<?>[]::new))
-                .thenRun(() -> loop.after(0, then));
+    /** Notes which consumers must wait for a reset. A position in a restored database is still good for its held events, and if it is at the beginning. */
+    void expect(Recovery.Resumption resumption) {
+        mayStop = resumption != Recovery.Resumption.POSITIONS;
+        var imported = disk.entities().stream().map(Disk::typeOf).toList();
+        for (var consumer : cluster.lastingConsumers()) {
+            var stored = Workers.quarters().stream()
+                    .map(worker -> disk.position(consumer.name(), worker))
+                    .toList();
+            if (resumption == Recovery.Resumption.IMPORTED
+                    && imported.contains(consumer.type().name())) barred.put(consumer.name(), entity -> true);
+            else if (resumption == Recovery.Resumption.LOST_CURSORS)
+                barred.put(consumer.name(), entity -> {
+                    var position = stored.get(cluster.workerOf(entity));
+                    return !position.getCursor().isEmpty()
+                            && position.getHeldList().stream()
+                                    .noneMatch(held -> held.getEntity().equals(entity));
+                });
+        }
     }
 
-    /** A position in a restored database is still good for its held events, and if it is at the beginning. */
-    void afterRestore() {
-        for (var consumer : cluster.consumers()) {
-            var stored = IntStream.range(0, run.workers())
-                    .mapToObj(worker -> disk.position(consumer.name(), worker))
-                    .toList();
-            barred.put(consumer.name(), entity -> {
-                var position = stored.get(cluster.workerOf(entity));
-                return !position.getCursor().isEmpty()
-                        && position.getHeldList().stream()
-                                .noneMatch(held -> held.getEntity().equals(entity));
-            });
-        }
+    /** A read model has the rows of lost events. */
+    CompletableFuture<Void> rebuildReadModels() {
+        return Futures.inTurn(run.application().surroundings().readModels.entrySet(), model -> {
+            model.getValue().run();
+            return reset(model.getKey()).thenAccept(done -> {});
+        });
+    }
+
+    /** Forces the purges that wait for a consumer. */
+    void forcePurges() {
+        for (var worker : cluster.running())
+            for (var held : disk.position(worker.name(), worker.number()).getHeldList()) {
+                if (!Purger.isName(worker.name())) continue;
+                loop.trace(() -> "the operator forces the purge of " + held.getEntity());
+                cluster.checks().onForcedPurge(held.getEntity());
+                resolve(new Delivered(worker.name(), held.getEntity(), held.getRevision()), Positions.Resolution.FORCE);
+            }
     }
 
     void onDelivery(Delivered event) {
@@ -68,10 +85,10 @@ final class Operator {
             loop.fail(event + " was delivered after a restore, although no operator has reset the consumer");
     }
 
-    void reset(String consumer) {
+    CompletableFuture<Boolean> reset(String consumer) {
         loop.trace(() -> "the operator resets " + consumer + " to the first event");
         barred.remove(consumer);
-        var unused = insist(() -> positions.reset(consumer, false));
+        return insist(() -> positions.reset(consumer, false));
     }
 
     /** Resets stopped consumers, and resolves deliveries that differ. Returns something that is not at rest, or null. */
@@ -79,33 +96,41 @@ final class Operator {
     String inspect() {
         if (requests > 0) return "a request of the operator has not ended";
         String unfinished = null;
-        for (var consumer : cluster.running())
-            for (var worker = 0; worker < run.workers(); worker++) {
-                var position = disk.position(consumer, worker);
-                if (!position.getStopped().isEmpty()) {
-                    if (!run.isRestored())
-                        loop.fail(consumer + " is stopped without a restore: " + position.getStopped());
-                    reset(consumer);
-                    return consumer + " is stopped";
-                }
-                for (var held : position.getHeldList()) {
-                    var event = new Delivered(consumer, held.getEntity(), held.getRevision());
-                    if (Withheld.isDifference(held.getFailure())) resolve(event, held.getFailure());
-                    unfinished = event + " is held: " + held.getFailure();
-                }
-                if (unfinished == null
-                        && !disk.timers(Disk.ownerOf(consumer, worker))
-                                .due(run.horizonMillis(), 1)
-                                .isEmpty()) unfinished = consumer + " has a timer that is due";
+        for (var running : cluster.running()) {
+            var consumer = running.name();
+            var worker = running.number();
+            var position = disk.position(consumer, worker);
+            if (!position.getStopped().isEmpty()) {
+                if (!mayStop)
+                    loop.fail(consumer + " is stopped, although it should have its position: " + position.getStopped());
+                var unused = reset(consumer);
+                return consumer + " is stopped";
             }
+            for (var held : position.getHeldList()) {
+                var event = new Delivered(consumer, held.getEntity(), held.getRevision());
+                if (Withheld.isDifference(held.getFailure())) resolve(event, held.getFailure());
+                // Whether the consumer needs them, the invariants show.
+                if (Withheld.isLackingEvents(held.getFailure())) resolve(event, Positions.Resolution.FORCE);
+                unfinished = event + " is held: " + held.getFailure();
+            }
+            if (unfinished == null
+                    && !disk.timers()
+                            .due(Disk.ownerOf(consumer, worker), run.horizonMillis(), 1)
+                            .join()
+                            .isEmpty()) unfinished = consumer + " has a timer that is due";
+        }
         return unfinished;
     }
 
     private void resolve(Delivered event, String failure) {
-        if (!run.isUpdated()) loop.fail(event + " is held although the code has not changed: " + failure);
+        if (!cluster.mayDiffer()) loop.fail(event + " is held although the code has not changed: " + failure);
         var resolution = loop.chance(75) ? Positions.Resolution.FORCE : Positions.Resolution.SKIP;
         loop.trace(() -> "the operator resolves " + event + " with " + resolution);
         cluster.checks().onResolved(event, resolution);
+        resolve(event, resolution);
+    }
+
+    private void resolve(Delivered event, Positions.Resolution resolution) {
         var unused = insist(() -> positions.resolve(event.consumer(), event.entity(), event.revision(), resolution));
     }
 

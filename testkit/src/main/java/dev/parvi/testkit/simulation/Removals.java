@@ -20,8 +20,7 @@ final class Removals {
     private Removals() {}
 
     static void start(Cluster cluster) {
-        for (var entity : cluster.application().entities().values())
-            if (entity.type().retention().window() != null) later(cluster, entity.type());
+        for (var type : cluster.application().types()) if (type.retention().window() != null) later(cluster, type);
     }
 
     /** Without faults, less happens, and steps become rarer. */
@@ -37,8 +36,13 @@ final class Removals {
 
     private static void step(Cluster cluster, SimulatedNode node, EntityType<?, ?> type) {
         if (!node.hasStarted()) return;
-        var pass = new RetentionPass(new RetentionPass.Setting(
-                node.store(), command -> cluster.send(node, command), type, () -> Instant.ofEpochMilli(node.millis())));
+        var pass = RetentionPass.of(new RetentionPass.Setting(
+                        node.store(),
+                        command -> cluster.send(node, command),
+                        type,
+                        cluster.application().retentionOf(type.name()),
+                        () -> Instant.ofEpochMilli(node.millis())))
+                .get(0);
         var unused = Futures.repeat(pass::step).whenComplete((done, failure) -> {
             if (failure != null && !failure.toString().contains(Network.Fault.PREFIX))
                 cluster.loop().fail("the removal of old data has failed: " + failure);
@@ -47,8 +51,8 @@ final class Removals {
 
     /** Returns how long a run goes on after its last fault, so that entities expire and their data is removed. */
     static long awaitedMillis(Application application) {
-        return application.entities().values().stream()
-                .map(entity -> entity.type().retention())
+        return application.entities().keySet().stream()
+                .map(application::retentionOf)
                 .flatMap(retention -> Stream.of(retention.keep(), retention.expireAfter()))
                 .filter(time -> time != null && time.compareTo(AWAITED_MAX) <= 0)
                 .mapToLong(time -> 2 * time.toMillis())
@@ -60,11 +64,7 @@ final class Removals {
     static @Nullable String unfinished(Cluster cluster) {
         var disk = cluster.disk();
         for (var entity : disk.entities()) {
-            var keep = cluster.application()
-                    .entity(Disk.typeOf(entity))
-                    .type()
-                    .retention()
-                    .keep();
+            var keep = cluster.application().retentionOf(Disk.typeOf(entity)).keep();
             if (keep == null || keep.compareTo(AWAITED_MAX) > 0 || disk.isDeleted(entity)) continue;
             var first = disk.history(entity).get((int) disk.erased(entity)).event();
             var age = EventLoop.START_MILLIS + cluster.loop().now() - first.getTimeMillis();

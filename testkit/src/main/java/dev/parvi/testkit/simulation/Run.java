@@ -1,13 +1,9 @@
 package dev.parvi.testkit.simulation;
 
 import dev.parvi.entity.CommandPipeline;
-import dev.parvi.entity.EntityClient;
-import dev.parvi.entity.EventConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One seed: the set-up, a time of clients, faults and operations, and then the time in which everything must come to rest. */
@@ -15,6 +11,7 @@ final class Run {
     /** Longer than the longest pause between two attempts, counted after the horizon. */
     private static final Duration REST_WITHIN = Duration.ofMinutes(30);
 
+    private static final Duration ABANDONED_FOR = Duration.ofMinutes(3);
     private static final int ACTIONS_MAX = 8;
     private static final int FAULTS_MAX = 3;
 
@@ -25,17 +22,16 @@ final class Run {
     private final CommandPipeline.Limits limits;
     private final Deployment deployment;
     private final int size;
-    private final int workers;
+
     private final int aimedPercent;
     private final boolean skipsPolls;
     private final Clients clients;
+    private final Releases releases;
+    private final FeedFollower follower = new FeedFollower();
     private Cluster cluster;
-    private List<EventConsumer<?>> release;
-    private List<EventConsumer<?>> declared;
     private long calmAt;
     private int nodes;
-    private int restores;
-    private boolean isUpdated;
+    private boolean isRecovering;
 
     Run(Application application, EventLoop loop, ConsumerThreads threads) {
         this.application = application;
@@ -45,14 +41,13 @@ final class Run {
         // With few outcomes in memory, retries need the store.
         limits = new CommandPipeline.Limits(loop.oneOf(2, 128), Duration.ofDays(1));
         size = loop.oneOf(2, 2, 3);
-        workers = loop.oneOf(1, 1, 1, 2);
+
         aimedPercent = loop.oneOf(0, 2, 6);
         skipsPolls = !loop.chance(1);
         deployment = Deployment.of(application, loop);
-        release = application.consumers();
-        declared = release;
-        var disk = new Disk();
-        cluster = new Cluster(this, disk, new Checks(loop, disk, application), 0);
+        releases = new Releases(this);
+        var disk = new Disk(loop, network, 0);
+        cluster = new Cluster(this, disk, new Checks(loop, disk, application));
         clients = new Clients(this);
     }
 
@@ -65,7 +60,10 @@ final class Run {
     /** @param plan adds the actions and faults to the loop, after the set-up */
     @Nullable
     AssertionError execute(Runnable plan) {
-        cluster.start();
+        application.surroundings().providers.forEach(provider -> provider.begin(network::hasOutage));
+        application.surroundings().readModels.values().forEach(Runnable::run);
+        moveTo(cluster);
+        cluster.resume();
         loop.after(100, () -> {
             application.setUp().accept(clients);
             awaitSetUp(plan);
@@ -98,11 +96,20 @@ final class Run {
             loop.after(moment.get(), () -> {
                 if (!cluster.nodes().isEmpty()) fault(loop.oneOf(cluster.nodes()));
             });
-        if (loop.chance(25)) loop.after(moment.get(), this::backUp);
+        if (loop.chance(application.surroundings().recoveryPercent))
+            loop.after(loop.chance(30) ? loop.below(length) / 4 : moment.get(), this::recover);
         if (loop.chance(20)) loop.after(moment.get(), this::reset);
-        if (!application.nextRelease().isEmpty() && loop.chance(30)) loop.after(moment.get(), this::update);
+        if (!application.nextRelease().isEmpty() && loop.chance(30)) loop.after(moment.get(), releases::update);
+        if (application.surroundings().forcesPurges && loop.chance(30))
+            loop.after(moment.get(), () -> cluster.operator().forcePurges());
+        loop.after(moment.get(), () -> follower.read(cluster));
         calmAt = loop.now() + network.awaited(length + 15_000);
         loop.after(calmAt - loop.now(), this::calm);
+    }
+
+    /** Lets a client act now. */
+    void act() {
+        application.clients().accept(clients, loop.random().split());
     }
 
     /** Some faults hit the node that has just stored something. */
@@ -150,50 +157,28 @@ final class Run {
     }
 
     private void reset() {
-        if (!declared.isEmpty() && !cluster.nodes().isEmpty())
-            cluster.operator().reset(loop.oneOf(declared).name());
+        if (releases.current().isEmpty() || cluster.nodes().isEmpty()) return;
+        var unused = cluster.operator().reset(loop.oneOf(releases.current()).name());
     }
 
-    private void backUp() {
-        loop.trace(() -> "the operator takes a backup");
-        var backup = cluster.disk().copy();
-        var checks = cluster.checks().copyFor(backup);
-        loop.after(network.longDelay(), () -> restore(backup, checks));
+    private void recover() {
+        isRecovering = true;
+        new Recovery(this).run();
     }
 
-    private void restore(Disk backup, Checks checks) {
-        var isImport = loop.chance(50);
-        loop.trace(() -> "all nodes crash, and the operator "
-                + (isImport ? "imports the backup" : "restores the database on another server"));
-        cluster.stop();
-        if (isImport) backup.keepExported(application.hasRetention());
-        cluster = new Cluster(this, backup, checks, ++restores);
-        network.awaited(5_000);
-        if (isImport) {
-            cluster.operator().afterImport(cluster::start);
-        } else {
-            cluster.operator().afterRestore();
-            cluster.start();
-        }
+    /** Starts the nodes of a cluster, without their consumers. */
+    void moveTo(Cluster next) {
+        if (next != cluster) follower.read(cluster);
+        cluster = next;
+        releases.declare(cluster.direct(), false);
+        cluster.start();
     }
 
-    /** Replaces one node after the other. Consumers that the release does not have are declared as removed. */
-    private void update() {
-        loop.trace(() -> "the operator begins a rolling update");
-        isUpdated = true;
-        release = application.nextRelease();
-        var names = release.stream().map(EventConsumer::name).toList();
-        declared = Stream.concat(release.stream(), declared.stream().filter(old -> !names.contains(old.name())))
-                .toList();
-        var delay = 0L;
-        for (var n = 0; n < size; n++, delay += loop.below(2_000))
-            loop.after(
-                    network.awaited(delay),
-                    () -> cluster.nodes().stream()
-                            .filter(node -> node.consumers() != release)
-                            .findFirst()
-                            .ifPresent(node -> cluster.restart(node, loop.chance(50))));
-        loop.after(network.awaited(delay + 3_000), () -> declared = release);
+    void onRecovered() {
+        cluster.resume();
+        isRecovering = false;
+        calmAt = Math.max(calmAt, loop.now());
+        network.awaited(Math.max(5_000, Removals.awaitedMillis(application)));
     }
 
     private void calm() {
@@ -205,14 +190,19 @@ final class Run {
 
     /** The run ends when two inspections in a row find nothing to do. */
     private void inspect(boolean wasAtRest) {
-        var unfinished = cluster.operator().inspect();
+        var unfinished = isRecovering || releases.isUpdating()
+                ? "an operation has not ended"
+                : cluster.operator().inspect();
         if (unfinished == null && loop.now() <= network.busyUntil()) unfinished = "messages are under way";
         if (unfinished == null && clients.areWaiting()) unfinished = "a command of a client has no outcome";
-        if (unfinished == null) unfinished = cluster.checks().unfinished(declared);
+        if (unfinished == null) unfinished = cluster.checks().unfinished(releases.current());
         if (unfinished == null) unfinished = cluster.behind();
         if (unfinished == null) unfinished = Removals.unfinished(cluster);
         var isAtRest = unfinished == null;
         var calm = loop.now() - calmAt;
+        // Removals by age wait for a consumer that was rolled back, as do the purges for deliveries that it has begun.
+        if (!isAtRest && !isRecovering && releases.hasChanged() && calm > ABANDONED_FOR.toMillis())
+            releases.declare(cluster.direct(), true);
         if (isAtRest && wasAtRest) end();
         else if (!isAtRest && calm > application.horizon().plus(REST_WITHIN).toMillis())
             loop.fail("long after the last fault, " + unfinished);
@@ -222,13 +212,15 @@ final class Run {
 
     private void end() {
         loop.trace(() -> "everything is at rest");
-        cluster.checks().timers().atEnd(declared, horizonMillis());
-        application.invariant().accept(cluster.checks().histories());
+        var result = cluster.checks().atEnd(releases.lasting(), releases.gone(), horizonMillis());
+        follower.requireAll(cluster);
+        application.surroundings().providers.forEach(KeyedCalls::requireOnce);
+        application.invariant().accept(result);
         loop.end();
     }
 
     SimulatedNode newNode(Cluster of) {
-        return new SimulatedNode(++nodes, of, release);
+        return new SimulatedNode(++nodes, of, releases.current());
     }
 
     int size() {
@@ -239,32 +231,19 @@ final class Run {
         return deployment;
     }
 
-    boolean isUpdated() {
-        return isUpdated;
-    }
-
-    boolean isRestored() {
-        return restores > 0;
+    Releases releases() {
+        return releases;
     }
 
     long horizonMillis() {
         return EventLoop.START_MILLIS + calmAt + application.horizon().toMillis();
     }
 
-    /** Returns how many of the workers of a consumer get events. */
-    int workers() {
-        return workers;
-    }
-
     boolean skipsPolls() {
         return skipsPolls;
     }
 
-    List<EventConsumer<?>> declared() {
-        return declared;
-    }
-
-    EntityClient clients() {
+    Clients clients() {
         return clients;
     }
 

@@ -41,9 +41,9 @@ final class SimulatedNode {
         this.loop = cluster.loop();
         this.cluster = cluster;
         this.consumers = consumers;
-        var connection = new StoreConnection(this, cluster);
-        this.store = cluster.application().workerStores().apply(connection);
-        this.entityStore = cluster.application().entityStores().apply(connection);
+        var connection = new StoreConnection(this, cluster).store();
+        this.store = cluster.application().surroundings().workerStores.apply(connection);
+        this.entityStore = cluster.application().surroundings().entityStores.apply(connection);
     }
 
     /** Runs a task on this node: after its pause, and never after its crash. */
@@ -57,7 +57,7 @@ final class SimulatedNode {
 
     void receive(Pending pending) {
         var command = pending.command();
-        entities.computeIfAbsent(command.entity(), first -> new EntityCopy(this, cluster, command))
+        entities.computeIfAbsent(command.entity(), first -> EntityCopy.recover(this, cluster, command))
                 .receive(pending);
     }
 
@@ -72,7 +72,7 @@ final class SimulatedNode {
     Member startMember(Quorums quorums) {
         var started = new Member(this, cluster, quorums);
         member = started;
-        ownership = cluster.application().ownerships().apply(started);
+        ownership = cluster.application().surroundings().ownerships.apply(started);
         return started;
     }
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ final class TimerChecks {
     /** For each timer that was sent, a time of the loop before which it was not due on the clock of its sender. */
     private final Map<Checks.Key, Long> sent = new HashMap<>();
 
-    private final Set<Checks.Key> answered = new HashSet<>();
+    /** When each was first answered. */
+    private final Map<Checks.Key, Long> answered = new HashMap<>();
 
     /** The entities whose timers are not certain, because deliveries of an event have differed. */
     private final Set<String> exempt = new HashSet<>();
@@ -51,11 +53,17 @@ final class TimerChecks {
         this.disk = disk;
     }
 
-    void addAll(TimerChecks other) {
-        changed.putAll(other.changed);
-        planned.putAll(other.planned);
-        sent.putAll(other.sent);
-        answered.addAll(other.answered);
+    /** Takes what has happened up to the time of a copy. */
+    void addAll(TimerChecks other, Predicate<Delivered> isHandled, long latest) {
+        other.changed.forEach((event, names) -> {
+            if (isHandled.test(event)) changed.put(event, names);
+        });
+        other.planned.forEach((key, timer) -> {
+            if (isHandled.test(timer.by)) planned.put(key, timer);
+        });
+        other.answered.forEach((key, time) -> {
+            if (time <= latest) answered.put(key, time);
+        });
         exempt.addAll(other.exempt);
     }
 
@@ -64,7 +72,7 @@ final class TimerChecks {
         var changes = context.timers();
         var names = changes.stream().map(Schedule.Change::name).collect(Collectors.toSet());
         var earlier = changed.putIfAbsent(event, names);
-        if (mayDiffer && earlier != null && !earlier.equals(names)) exempt(event);
+        if (mayDiffer && earlier != null && !earlier.equals(names)) exempt(event.entity());
         if (earlier != null) return;
         for (var change : changes)
             if (!change.isCancellation())
@@ -83,8 +91,8 @@ final class TimerChecks {
                 .anyMatch(each -> each.times != null && each.by.entity().equals(timer.entity()));
     }
 
-    void exempt(Delivered event) {
-        exempt.add(event.entity());
+    void exempt(String entity) {
+        exempt.add(entity);
     }
 
     void onSent(EntityCommand command, SimulatedNode sender) {
@@ -96,7 +104,7 @@ final class TimerChecks {
     }
 
     void onAnswered(EntityCommand command) {
-        if (command.notBefore().isAfter(Instant.EPOCH)) answered.add(Checks.Key.of(command));
+        if (command.notBefore().isAfter(Instant.EPOCH)) answered.putIfAbsent(Checks.Key.of(command), loop.now());
     }
 
     /** Call it when all events are handled: only then is it known which of them cancel a timer. */
@@ -126,16 +134,18 @@ final class TimerChecks {
 
     /** A timer that recurs must have reached its last time before the horizon, unless its receiver is deleted. */
     private boolean isAnswered(Checks.Key key, Planned timer, long horizonMillis) {
-        if (timer.times == null) return answered.contains(key);
+        if (timer.times == null) return answered.containsKey(key);
         var last = timer.times.latest(timer.first, Instant.ofEpochMilli(horizonMillis));
         return disk.isDeleted(key.receiver())
-                || answered.stream()
+                || answered.keySet().stream()
                         .anyMatch(each -> isOf(key, each) && each.key().compareTo(last.idempotencyKey()) >= 0);
     }
 
     /** Returns the revision of the first event that cancels or replaces the timer. */
     private long cancellation(Planned timer) {
-        for (var revision = timer.by.revision() + 1; revision <= disk.head(timer.by.entity()); revision++) {
+        for (var revision = timer.by.revision() + 1;
+                revision <= disk.history(timer.by.entity()).size();
+                revision++) {
             var names = changed.getOrDefault(timer.by.at(revision), Set.of());
             if (names.contains(timer.name) || names.contains(Schedule.Change.ALL)) return revision;
         }

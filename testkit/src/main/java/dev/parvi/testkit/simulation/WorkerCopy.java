@@ -4,6 +4,7 @@ import dev.parvi.core.delivery.Activity;
 import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.delivery.WorkerLoop;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.core.timers.Schedule;
@@ -34,27 +35,31 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     private final SimulatedNode node;
     private final Cluster cluster;
     private final EventLoop loop;
-    private final EventConsumer<?> consumer;
+    private final String name;
+    private final String type;
     private final int number;
     private final int deliveriesMax;
     private final int hintsPercent;
-    private final Worker worker;
+    private final WorkerLoop worker;
     private long activeAt;
     private boolean isWoken;
 
     /** The time of the call that is planned; calls that were planned for other times do nothing. */
     private long plannedAt = Tick.NEVER;
 
-    WorkerCopy(SimulatedNode node, Cluster cluster, EventConsumer<?> consumer, int number) {
+    /** @param consumer null for the purger of the type */
+    WorkerCopy(SimulatedNode node, Cluster cluster, String type, @Nullable EventConsumer<?> consumer, int number) {
         this.node = node;
         this.cluster = cluster;
         this.loop = cluster.loop();
-        this.consumer = consumer;
+        this.name = consumer == null ? Purger.nameOf(type) : consumer.name();
+        this.type = type;
         this.number = number;
         this.deliveriesMax = loop.oneOf(2, 16);
         this.hintsPercent = loop.oneOf(0, 50, 100);
-        this.worker = new Worker(
-                consumer instanceof Purger ? consumer : ObservedConsumer.of(consumer, node, cluster), number, this);
+        this.worker = consumer == null
+                ? new Purger(type, number, this)
+                : new Worker(new ObservedConsumer<>(consumer, node, cluster), number, this);
         loop.trace(() -> this + " starts");
         alert();
     }
@@ -95,8 +100,7 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     @Override
     public synchronized void wake() {
         if (!cluster.threads().isOurs())
-            loop.fail(consumer.name()
-                    + " awaits the work of another thread, which a simulation cannot repeat; give it a fake");
+            loop.fail(name + " awaits the work of another thread, which a simulation cannot repeat; give it a fake");
         else if (!isWoken) node.after(0, this::advance);
         isWoken = true;
     }
@@ -163,7 +167,12 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
 
     @Override
     public List<String> consumers() {
-        return Cluster.namesOf(consumer.type().name(), node.consumers());
+        return Cluster.namesOf(type, node.consumers());
+    }
+
+    @Override
+    public boolean isAbandoned(String consumer) {
+        return cluster.isAbandoned(consumer);
     }
 
     @Override
@@ -211,8 +220,12 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
         return node;
     }
 
-    EventConsumer<?> consumer() {
-        return consumer;
+    String name() {
+        return name;
+    }
+
+    String type() {
+        return type;
     }
 
     int number() {
@@ -221,6 +234,6 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
 
     @Override
     public String toString() {
-        return node + " " + consumer.name() + "/" + number;
+        return node + " " + name + "/" + number;
     }
 }

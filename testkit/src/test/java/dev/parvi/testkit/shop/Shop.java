@@ -65,6 +65,16 @@ public final class Shop {
         var unused = wallets.credit("a", money("", "", 10)).thenCompose(paid -> wallets.charge("a", charge));
     }
 
+    /** An action that places or deletes an order, so that more backups have a deletion after one of their cuts. */
+    public static void close(EntityClient client, RandomGenerator random) {
+        var orders = OrderClient.of(client);
+        if (random.nextBoolean()) orders.delete("o" + random.nextInt(2));
+        else
+            orders.place(
+                    "o" + random.nextInt(2),
+                    Payment.newBuilder().setFrom("a").setTo("b").setAmount(4).build());
+    }
+
     /** An action that only concerns timers, so that more seeds cancel one at the last moment. */
     public static void promise(EntityClient client, RandomGenerator random) {
         var orders = OrderClient.of(client);

@@ -2,7 +2,7 @@ package dev.parvi.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.core.delivery.StepLog;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.EventContext;
 import dev.parvi.testkit.shop.Order;
 import dev.parvi.testkit.shop.OrderClient;
@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -69,7 +68,7 @@ final class FoundFaultsTest {
         passes(script -> script.at(0, script::place)
                 .at(1_000, script::deletePayer)
                 .at(10_000, script::restart)
-                .at(11_000, () -> script.cluster().feed().add("order/o", 1)));
+                .at(11_000, () -> script.cluster().repeat("order/o", 1)));
     }
 
     @Test
@@ -111,7 +110,7 @@ final class FoundFaultsTest {
                 })
                 .at(1_000, script::deleteOrder)
                 .at(60_000, () -> {
-                    var steps = script.cluster().disk().read(StepLog.PREFIX + "steps/order/o", 1, Long.MAX_VALUE, 100);
+                    var steps = script.cluster().disk().remaining(DataKind.STEPS.logOf("steps", "order/o"));
                     assertThat(steps)
                             .extracting(entry -> entry.event().getOutcome().getIdempotencyKey())
                             .containsExactly("3");
@@ -146,6 +145,8 @@ final class FoundFaultsTest {
         private Consumer<EventContext> farewell = context -> {};
 
         Script(long seed, boolean hasRoster) {
+            var surroundings = new Surroundings();
+            if (!hasRoster) surroundings.dropRoster();
             var application = new Application(
                     new TreeMap<>(Map.of("wallet", new Wallet(), "order", new Order())),
                     List.of(this),
@@ -154,10 +155,7 @@ final class FoundFaultsTest {
                     (client, random) -> {},
                     histories -> {},
                     Duration.ofHours(1),
-                    UnaryOperator.identity(),
-                    UnaryOperator.identity(),
-                    UnaryOperator.identity(),
-                    hasRoster);
+                    surroundings);
             run = new Run(application, new EventLoop(seed, null), new ConsumerThreads(false));
         }
 

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.util.BoundedMaps;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,7 +45,7 @@ final class RecentEntities<V> {
 
     private Map<String, V> ofType(String entity) {
         var end = entity.indexOf('/') + 1;
-        var type = entity.substring(0, entity.startsWith(".") ? entity.indexOf('/', end) + 1 : end);
+        var type = entity.substring(0, DataKind.isEntity(entity) ? end : entity.indexOf('/', end) + 1);
         var known = byType.get(type);
         return known != null
                 ? known

@@ -1,6 +1,7 @@
 package dev.parvi.persistence.pekkojournal;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.util.EntityName;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -46,7 +47,7 @@ public interface JournalMapping {
      */
     record Target(String type, String id) {
         public Target {
-            if (type.isEmpty() || type.startsWith(".") || type.contains("/"))
+            if (type.isEmpty() || DataKind.isReserved(type) || type.contains("/"))
                 throw new IllegalArgumentException("\"" + type + "\" is not an entity type");
             if (id.isEmpty()) throw new IllegalArgumentException("an entity of type " + type + " without an id");
         }

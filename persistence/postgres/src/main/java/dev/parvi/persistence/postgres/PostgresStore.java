@@ -1,5 +1,6 @@
 package dev.parvi.persistence.postgres;
 
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.StoreThreads;
 import dev.parvi.persistence.sql.ReaderPool;
@@ -90,7 +91,7 @@ final class PostgresStore extends SqlStore<PostgresReads> {
     /** A position is recovered before it is written. {@link Relabelling} needs the positions as they were in the dump. */
     @Override
     public CompletableFuture<Long> recover(String entity) {
-        if (!entity.startsWith(CONSUMERS)) return head(entity);
+        if (!entity.startsWith(DataKind.POSITIONS.prefix())) return head(entity);
         return readers.read(reads -> {
                     reads.feed().requireOwnLabels();
                     return entity;

@@ -1,7 +1,7 @@
 package dev.parvi.persistence.postgres;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.parvi.persistence.EventStore;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.postgres.PostgresFeed.Position;
@@ -84,7 +84,7 @@ final class Relabelling {
 
     private List<Cursor> cursors() throws SQLException {
         var logs = new LinkedHashMap<Long, String>();
-        try (var find = prepare("SELECT number, id FROM entity WHERE starts_with(id, ?)", EventStore.CONSUMERS);
+        try (var find = prepare("SELECT number, id FROM entity WHERE starts_with(id, ?)", DataKind.POSITIONS.prefix());
                 var rows = find.executeQuery()) {
             while (rows.next()) logs.put(rows.getLong(1), SqlReads.text(rows, 2));
         }

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.store.StoreAdapter;
@@ -251,7 +252,7 @@ final class RestoredDumpIT {
     }
 
     private static String logOf(String consumer) {
-        return PositionLog.PREFIX + consumer + "/" + PositionLog.slicesOf(0);
+        return DataKind.POSITIONS.prefix() + consumer + "/" + PositionLog.slicesOf(0);
     }
 
     private static CompletableFuture<Void> repeat(AtomicBoolean isStopping, Runnable step) {

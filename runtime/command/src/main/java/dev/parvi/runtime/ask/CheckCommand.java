@@ -3,6 +3,7 @@ package dev.parvi.runtime.ask;
 import com.google.protobuf.Struct;
 import com.google.protobuf.StructOrBuilder;
 import com.google.protobuf.Value;
+import dev.parvi.core.removal.Purger;
 import dev.parvi.protobuf.ConsumersView;
 import dev.parvi.protobuf.Top;
 import dev.parvi.runtime.config.StartFailure;
@@ -110,8 +111,7 @@ public final class CheckCommand implements Callable<Integer> {
         var consumers = ConsumersView.newBuilder();
         ManagementClient.read(node.ask(url, "/consumers"), consumers);
         for (var consumer : consumers.getConsumersList())
-            if (!consumer.getStopped().isEmpty()
-                    || consumer.getHeldCount() > 0 && !consumer.getName().startsWith("."))
+            if (!consumer.getStopped().isEmpty() || consumer.getHeldCount() > 0 && !Purger.isName(consumer.getName()))
                 problems.add(
                         "Events wait because the consumer " + consumer.getName() + " has failed: see parvi consumers.");
         var top = Top.newBuilder();

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.ask;
 
+import dev.parvi.core.removal.Purger;
 import dev.parvi.protobuf.ConsumerView;
 import dev.parvi.protobuf.ConsumersView;
 import dev.parvi.protobuf.HeldView;
@@ -168,7 +169,7 @@ public final class ConsumersCommand implements Callable<Integer> {
         }
 
         private String result(String consumer) {
-            if (force != null && consumer.startsWith("."))
+            if (force != null && Purger.isName(consumer))
                 return "The data of " + force + " is purged now. Consumers never receive its remaining events.";
             if (reset == null) return "The consumer continues with " + entity() + ".";
             return reset.equals("end")

@@ -54,6 +54,7 @@ final class TimelineText {
             case UNCHANGED -> name + ": no change";
             case REJECTED -> name + ": rejected with " + detail;
             case UNANSWERED -> "a command without an outcome";
+            case REMOVED -> (entry.getName().isEmpty() ? "a command" : entry.getName()) + " whose outcome was removed";
             case SCHEDULED -> name + ": scheduled" + (detail.isEmpty() ? "" : ", every " + detail);
             case WITHDRAWN -> name + ": cancelled, replaced, or sent with its own key";
             case PURGED -> name + ": accepted, and purged with the entity";

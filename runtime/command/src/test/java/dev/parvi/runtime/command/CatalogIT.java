@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.copy.Export;
 import dev.parvi.core.copy.Import;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
@@ -507,7 +508,7 @@ class CatalogIT {
 
     /** Returns the id of the position that covers {@code item/a}. */
     private static String position(String consumer) {
-        return EventStore.CONSUMERS + consumer + "/"
+        return DataKind.POSITIONS.prefix() + consumer + "/"
                 + List.of("0-3", "4-7", "8-11", "12-15").get(Slices.of("item/a") / 4);
     }
 

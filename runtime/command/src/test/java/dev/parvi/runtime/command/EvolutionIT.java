@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.parvi.core.fingerprint.Fingerprint;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.schema.SchemaCheck;
 import dev.parvi.core.schema.SchemaCheck.Problem;
 import dev.parvi.entity.Entity;
@@ -436,7 +437,7 @@ class EvolutionIT {
             assertThat(one.record()).isTrue();
             assertThat(other.record()).isFalse();
             assertThat(check(store, first).record()).isTrue();
-            assertThat(store.head(EventStore.SCHEMAS).join()).isEqualTo(1);
+            assertThat(store.head(DataKind.SCHEMAS.prefix()).join()).isEqualTo(1);
         }
     }
 
@@ -538,7 +539,7 @@ class EvolutionIT {
                     .contains("The store has entities of the type \\\"thing\\\", but this node does not serve them");
         }
         try (var store = open(data)) {
-            assertThat(store.head(EventStore.SCHEMAS).join()).isEqualTo(2);
+            assertThat(store.head(DataKind.SCHEMAS.prefix()).join()).isEqualTo(2);
         }
     }
 

@@ -10,7 +10,7 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RemovedKeys;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.OutcomeRecords;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore;
@@ -179,7 +179,7 @@ class LostCommandIT {
         inOld("other/b", command("").clearOutcome(), command("").clearOutcome().setTimeMillis(CUT + 1));
 
         assertThat(lost("--json")).isEqualTo(6);
-        var revision = Generations.shown(4, 100_000);
+        var revision = ShownRevision.of(4, 100_000).value();
         assertThat(out.lines())
                 .hasSize(5)
                 .contains("{\"status\":\"lost\",\"entity\":\"counter/a\",\"revision\":" + revision + ",\"events\":3,"

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.core.outcomes.OutcomeLog;
 import dev.parvi.core.store.StoreAdapter;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
 import dev.parvi.protobuf.StoreRole;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoredRevisionsIT {
     private static final String[] SNAPSHOT_OFTEN = {"--set", "parvi.sharding.snapshot-every=2"};
     private static final long GENERATION = 500_000;
-    private static final long SECOND = Generations.shown(2, GENERATION);
+    private static final long SECOND = ShownRevision.of(2, GENERATION).value();
 
     @TempDir
     Path folder;
@@ -107,7 +107,8 @@ class RestoredRevisionsIT {
             assertThat(List.of(ids.next(), ids.next())).containsExactly(SECOND, SECOND + 1);
         }
         assertThat(revisions(node.ask("/counter/a/events"))).containsExactly(1L, SECOND, SECOND + 1);
-        for (var after : List.of(1L, 2L, 3L, 9L, Generations.shown(3, GENERATION - 1)))
+        for (var after :
+                List.of(1L, 2L, 3L, 9L, ShownRevision.of(3, GENERATION - 1).value()))
             assertThat(revisions(node.ask("/counter/a/events?after=" + after))).containsExactly(SECOND, SECOND + 1);
         assertThat(revisions(node.ask("/counter/a/events?after=" + SECOND))).containsExactly(SECOND + 1);
         assertThat(revisions(node.ask("/counter/a/commands/new"))).containsExactly(SECOND + 1);

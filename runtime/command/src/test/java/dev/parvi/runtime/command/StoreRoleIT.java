@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Seal;
 import dev.parvi.core.ownership.Roster;
 import dev.parvi.persistence.EventStore;
@@ -45,7 +46,7 @@ class StoreRoleIT {
     @Test
     void a_node_refuses_a_sealed_store_without_writing_to_it() throws Exception {
         try (var store = open(folder)) {
-            Seal.apply(store, "postgres://db/new");
+            Seal.apply(store, "postgres://db/new", CopyHost.SYSTEM);
 
             try (var node = RunningNode.start(folder)) {
                 assertRefused(node, "The store is sealed, and its data has moved to postgres://db/new");

@@ -1,7 +1,7 @@
 package dev.parvi.testkit.drill;
 
 import dev.parvi.entity.util.EntityName;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.testkit.history.Sightings;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -56,7 +56,7 @@ final class StreamReader implements Runnable {
 
     /** Returns the place in the journal of the last event received. */
     long last() {
-        return Generations.stored(last);
+        return new ShownRevision(last).place();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.parvi.testkit.history;
 
 import com.google.protobuf.ByteString;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 
 /**
  * One command or query of one client. It begins when it is first sent and ends once, with an answer or when the client gives up. Only a
@@ -72,7 +72,7 @@ public final class Operation {
     private synchronized void end(End how, long at, long hash, boolean replayed) {
         if (end != End.OPEN) throw new IllegalStateException(this + " has ended already");
         // The checkers compare places in the journal. They apply to restores that lose nothing.
-        revision = Generations.stored(at);
+        revision = new ShownRevision(at).place();
         replyHash = hash;
         isReplayed = replayed;
         endedNanos = history.nowNanos();

@@ -1,6 +1,6 @@
 package dev.parvi.testkit.history;
 
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,13 +22,13 @@ public final class Sightings {
         if (firstRevision < 1) throw new IllegalArgumentException("a stream begins at revision 1 at the earliest");
         this.reader = reader;
         this.entity = entity;
-        this.firstRevision = Generations.stored(firstRevision);
+        this.firstRevision = new ShownRevision(firstRevision).place();
     }
 
     /** Records the next event. */
     public synchronized void saw(long revision) {
         if (size == revisions.length) revisions = Arrays.copyOf(revisions, 2 * size);
-        revisions[size++] = Generations.stored(revision);
+        revisions[size++] = new ShownRevision(revision).place();
     }
 
     /** Records the next event with the idempotency key of its command. */

@@ -2,7 +2,7 @@ package dev.parvi.testkit.history;
 
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.OwnEvents;
-import dev.parvi.entity.util.Generations;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.EventRecord;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -85,7 +85,7 @@ public record Stored(long head, long tombstone, List<Command> commands, List<Str
                     revision,
                     outcome.getIdempotencyKey(),
                     outcome.getMethod(),
-                    Generations.stored(outcome.getRevision()),
+                    new ShownRevision(outcome.getRevision()).place(),
                     ReplyHash.of(outcome.getReply())));
         }
 

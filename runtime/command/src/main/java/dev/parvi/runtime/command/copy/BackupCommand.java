@@ -4,13 +4,13 @@ import com.typesafe.config.Config;
 import dev.parvi.core.backup.Backup;
 import dev.parvi.core.backup.BackupPlace;
 import dev.parvi.core.backup.BackupSettings;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.runtime.command.options.ProgressLine;
 import dev.parvi.runtime.command.options.StoreOptions;
 import dev.parvi.runtime.command.options.StoreTask;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
-import java.time.InstantSource;
 import java.util.HashMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -72,7 +72,7 @@ public final class BackupCommand extends StoreTask {
             new CopyLoop("The backup in " + place, out(), err(), progress)
                     .run(
                             () -> {
-                                var backup = new Backup(store, place, settings, progress, InstantSource.system());
+                                var backup = new Backup(store, place, settings, progress, CopyHost.SYSTEM);
                                 return isOnce ? backup.catchUp() : backup;
                             },
                             isOnce);

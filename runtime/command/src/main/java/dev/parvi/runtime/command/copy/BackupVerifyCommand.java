@@ -2,6 +2,7 @@ package dev.parvi.runtime.command.copy;
 
 import com.typesafe.config.Config;
 import dev.parvi.core.backup.Restore;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.TransferFailure;
 import dev.parvi.core.inspection.Verification;
 import dev.parvi.persistence.EventStore;
@@ -9,7 +10,6 @@ import dev.parvi.runtime.command.options.ProgressLine;
 import dev.parvi.runtime.command.options.StoreTask;
 import dev.parvi.runtime.command.options.TemporaryStore;
 import dev.parvi.runtime.config.StartFailure;
-import java.time.InstantSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -58,7 +58,7 @@ final class BackupVerifyCommand extends StoreTask {
         var time = backup.time();
         try (var place = backup.open(config())) {
             var files = Restore.check(place, progress);
-            var restored = new Restore(store, place, progress, InstantSource.system()).run(time);
+            var restored = new Restore(store, place, progress, CopyHost.SYSTEM).run(time);
             var totals = new Verification(store, "", false, progress, finding -> {
                         throw new TransferFailure.Damage("In the backup, " + finding.entity() + " at revision "
                                 + finding.revision() + " " + finding.what());

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command.copy;
 
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Standby;
 import dev.parvi.core.copy.TransferFailure;
 import dev.parvi.persistence.EventStore;
@@ -11,7 +12,6 @@ import dev.parvi.runtime.command.options.StoreOptions;
 import dev.parvi.runtime.command.options.StoreTask;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.membership.SoleWriter;
-import java.time.InstantSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -74,7 +74,7 @@ public final class FollowCommand extends StoreTask {
         var leave = new Thread(() -> alone.leave().join());
         Runtime.getRuntime().addShutdownHook(leave);
         new CopyLoop("The standby", out(), err(), progress)
-                .run(() -> new Standby(source, store, progress, InstantSource.system()), isOnce);
+                .run(() -> new Standby(source, store, progress, CopyHost.SYSTEM), isOnce);
         Runtime.getRuntime().removeShutdownHook(leave);
         if (!Thread.interrupted()) return;
         if (StoredRole.read(store).join().role().getKind() == StoreRole.Kind.FOLLOWING)

@@ -7,8 +7,10 @@ import dev.parvi.core.inspection.LostSteps.Step;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.runtime.ask.ManagementClient;
 import dev.parvi.runtime.command.options.ProgressLine;
 import dev.parvi.runtime.command.options.TransferCommand;
@@ -216,10 +218,14 @@ final class LostReport {
                 command.entity(),
                 command.revision(),
                 orDash(event.getMethod()),
-                orDash(event.getPrincipal()),
+                orDash(principalOf(event)),
                 orDash(event.getOutcome().getIdempotencyKey()),
                 repetition.request() == null ? "-" : repetition.request(),
                 reply == null ? "-" : reply);
+    }
+
+    private static String principalOf(EventRecord event) {
+        return OutcomeRecords.lacksPrincipal(event) ? "(erased)" : event.getPrincipal();
     }
 
     private String asJson(Missing command, int depth, @Nullable Repetition repetition, @Nullable MessageJson reply) {
@@ -234,7 +240,7 @@ final class LostReport {
                     "time", Instant.ofEpochMilli(event.getTimeMillis()).toString());
             fields.writeStringField("method", event.getMethod());
             fields.writeStringField("key", event.getOutcome().getIdempotencyKey());
-            fields.writeStringField("principal", event.getPrincipal());
+            fields.writeStringField("principal", principalOf(event));
             fields.writeStringField("sender", senderOf(origin));
             if (origin.hasFinalOutcomes()) fields.writeStringField("origin", origin.name());
             if (reply != null) reply.writeTo(fields, "reply");

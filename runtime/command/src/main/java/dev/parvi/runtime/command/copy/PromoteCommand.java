@@ -1,6 +1,7 @@
 package dev.parvi.runtime.command.copy;
 
 import dev.parvi.core.copy.ContinuousCopy;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Promotion;
 import dev.parvi.core.copy.Seal;
 import dev.parvi.core.copy.TransferFailure;
@@ -16,7 +17,6 @@ import dev.parvi.runtime.command.options.StoreTask;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.membership.SoleWriter;
 import dev.parvi.tasks.Daemons;
-import java.time.InstantSource;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +65,7 @@ public final class PromoteCommand extends StoreTask {
     @Override
     protected int run(EventStore store, ProgressLine progress) {
         var known = Failures.await(StoredRole.read(store));
-        var promotion = new Promotion(store, progress, InstantSource.system());
+        var promotion = new Promotion(store, progress, CopyHost.SYSTEM);
         var source = from != null
                 ? PathArguments.store("--from", from)
                 : known.role().getSource();

@@ -3,9 +3,9 @@ package dev.parvi.runtime.command.copy;
 import com.google.protobuf.Message;
 import dev.parvi.core.backup.LaterDeletions;
 import dev.parvi.core.backup.LaterDeletions.Deletion;
-import dev.parvi.core.positions.ConsumerProgress;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.Withheld;
+import dev.parvi.core.removal.ConsumerProgress;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
@@ -34,7 +34,6 @@ import java.util.stream.Collectors;
  * meanwhile rejects its command.
  */
 final class RepeatedDeletions {
-    private static final long ALL_EVENTS = Long.MAX_VALUE - 1;
 
     private final Map<String, Entity<?, ?>> types = new HashMap<>();
     private final DeliveryStore store;
@@ -84,7 +83,7 @@ final class RepeatedDeletions {
                 results.add(Result.left(entity, String.valueOf(withheld.getMessage())));
             }
         });
-        var progress = new ConsumerProgress(store, "it", store::awaitFeed);
+        var progress = new ConsumerProgress(store, store::awaitFeed, consumer -> false);
         for (var plan : plans) {
             var entity = plan.command.entity();
             try {
@@ -131,7 +130,7 @@ final class RepeatedDeletions {
                 false,
                 now.revision(),
                 Instant.MAX,
-                event.getPrincipal(),
+                chosen.principal(),
                 "");
         return new Planned(command, chosen, chosen.equals(last));
     }
@@ -151,14 +150,8 @@ final class RepeatedDeletions {
     private static void requireEnded(ConsumerProgress progress, Deletion deletion) {
         var involved = new HashSet<>(deletion.senders());
         involved.add(deletion.event().log());
-        for (var entity : involved) {
-            var consumers =
-                    Failures.await(progress.consumersOf(EntityName.parse(entity).type()));
-            Failures.await(progress.requireHandled(consumers, entity, ALL_EVENTS));
-            for (var consumer : consumers)
-                for (var timer : Failures.await(progress.timersOf(consumer, entity)))
-                    if (timer.timeMillis() <= deletion.event().event().getTimeMillis())
-                        throw new Withheld("it waits for a command that " + entity + " has scheduled");
-        }
+        for (var entity : involved)
+            Failures.await(
+                    progress.requireEnded(entity, deletion.event().event().getTimeMillis()));
     }
 }

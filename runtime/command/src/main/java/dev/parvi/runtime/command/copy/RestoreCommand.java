@@ -2,13 +2,13 @@ package dev.parvi.runtime.command.copy;
 
 import com.typesafe.config.Config;
 import dev.parvi.core.backup.Restore;
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.runtime.command.options.ProgressLine;
 import dev.parvi.runtime.command.options.StoreOptions;
 import dev.parvi.runtime.command.options.StoreTask;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.membership.SoleWriter;
-import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -61,7 +61,7 @@ public final class RestoreCommand extends StoreTask {
         var time = backup.time();
         try (var place = backup.open(config());
                 var alone = StoreOptions.orSentence(() -> SoleWriter.of(store))) {
-            var result = new Restore(store, place, progress, InstantSource.system()).run(time);
+            var result = new Restore(store, place, progress, CopyHost.SYSTEM).run(time);
             var counts = counts(result);
             counts.put("deletedAgain", 0L);
             counts.put("deletedLater", (long) result.deleted().size());

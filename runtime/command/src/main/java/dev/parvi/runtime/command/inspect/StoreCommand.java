@@ -1,5 +1,6 @@
 package dev.parvi.runtime.command.inspect;
 
+import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Seal;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.runtime.cluster.StoreOwnership;
@@ -100,7 +101,7 @@ public final class StoreCommand {
 
         @Override
         protected int run(EventStore store, ProgressLine progress) {
-            Seal.apply(store, Seal.UNNAMED);
+            Seal.apply(store, Seal.UNNAMED, CopyHost.SYSTEM);
             out().println("The store is sealed. No node can acknowledge a command in it.");
             return StartFailure.Exit.OK.code();
         }

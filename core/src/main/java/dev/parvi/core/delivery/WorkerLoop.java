@@ -1,0 +1,24 @@
+package dev.parvi.core.delivery;
+
+import java.util.Map;
+
+/** Work on a share of the feed that a {@link WorkerHost} runs. Call it from one thread at a time. */
+public interface WorkerLoop {
+    /** Does everything that is possible now. Call it at the start, at the uptime that it returns, and whenever the host is woken. */
+    long advance(Tick now);
+
+    /** Continues from the stored position after a pause. Returns when {@link #advance} must be called again. */
+    long restart(Throwable failure, Tick now);
+
+    /**
+     * Takes the news that events were stored. Call {@link #advance} afterwards.
+     *
+     * @param revisions by entity, the stored revision of an event whose append was acknowledged; any may be missing
+     */
+    default void hint(Map<String, Long> revisions, Tick now) {}
+
+    /** Ends the work after what is under way. Call {@link #advance} until {@link #hasEnded}. */
+    void stop();
+
+    boolean hasEnded();
+}

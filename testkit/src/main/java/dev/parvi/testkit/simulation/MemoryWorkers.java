@@ -1,0 +1,259 @@
+package dev.parvi.testkit.simulation;
+
+import com.google.protobuf.Message;
+import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.delivery.EntityIds;
+import dev.parvi.core.delivery.NextAttempt;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Workers;
+import dev.parvi.core.schema.ConsumerCheck;
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.core.workers.Worker;
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.protobuf.DeclaredConsumer;
+import dev.parvi.protobuf.HeldEntity;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the workers of consumers on the thread of a test. Their uptime passes as fast as they wait. While a consumer's code runs, each of its requests
+ * advances its worker at once, so the code may block.
+ */
+final class MemoryWorkers implements WorkerHost, WorkerHost.Observer {
+    /** A worker has stored its position after this time without events. */
+    private static final long REST_MILLIS = 250;
+
+    private final DeliveryStore store;
+    private final EntityClient client;
+    private final Map<String, Entity<?, ?>> entities;
+    private final Positions positions;
+    private final List<Running> all = new ArrayList<>();
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final Semaphore wakeUps = new Semaphore(0);
+    private @Nullable Running current;
+    private volatile @Nullable Thread owner;
+    private boolean isAdvancing;
+    private long uptime;
+
+    /** The time for timers. It is 0 unless they are to be sent. */
+    private long millis;
+
+    private boolean isDelivering;
+    private boolean hasEnded;
+    private @Nullable Throwable failure;
+    private @Nullable Throwable thrown;
+
+    private record Running(EventConsumer<?> consumer, int quarter, Worker worker, String log) {}
+
+    MemoryWorkers(DeliveryStore store, EntityClient client, Map<String, Entity<?, ?>> entities) {
+        this.store = store;
+        this.client = client;
+        this.entities = entities;
+        this.positions = new Positions(store);
+    }
+
+    /** Starts a consumer after the events so far. Anonymous classes have the same empty name, so a second one gets another. */
+    <E extends Message> void add(EventConsumer<E> added) {
+        var isTaken = consumers().contains(added.name());
+        var consumer = new WrappedConsumer<>(added, isTaken ? added.name() + "-" + all.size() : added.name()) {
+            @Override
+            void handle(Message event, DeliveryContext context) throws Exception {
+                try {
+                    super.handle(event, context);
+                } catch (Exception | Error own) {
+                    thrown = own;
+                    throw own;
+                }
+            }
+        };
+        positions.reset(consumer.name(), true).join();
+        for (var quarter : Workers.quarters())
+            all.add(new Running(
+                    consumer,
+                    quarter,
+                    new Worker(consumer, quarter, this),
+                    new PositionLog(store, consumer.name(), quarter).name()));
+    }
+
+    List<DeclaredConsumer> declared() {
+        return all.stream()
+                .map(each -> ConsumerCheck.describe(each.consumer, false))
+                .distinct()
+                .toList();
+    }
+
+    /** Lets each consumer handle the only new event in the feed. Returns the first failure; that consumer skips the event. */
+    @Nullable
+    Throwable deliver(String entity) {
+        Throwable first = null;
+        for (var each : List.copyOf(all)) {
+            if (each.quarter != store.workerOf(entity)
+                    || !entity.startsWith(
+                            EntityName.prefixOf(each.consumer.type().name()))) continue;
+            var failed = deliver(each, entity);
+            if (first == null) first = failed;
+        }
+        return first;
+    }
+
+    /** Attempts of steps follow each other without a pause. */
+    private @Nullable Throwable deliver(Running running, String entity) {
+        while (true) {
+            hasEnded = false;
+            failure = null;
+            thrown = null;
+            while (!hasEnded) pass(running, REST_MILLIS);
+            pass(running, REST_MILLIS);
+            var failed = failure;
+            if (failed == null) return null;
+            var isRetried = failed instanceof NextAttempt;
+            positions
+                    .resolve(
+                            running.consumer.name(),
+                            entity,
+                            0,
+                            isRetried ? Positions.Resolution.RETRY : Positions.Resolution.SKIP)
+                    .join();
+            if (isRetried) continue;
+            pass(running, 4 * REST_MILLIS);
+            if (thrown == null) return new CompletionException(failed);
+            return thrown instanceof RuntimeException || thrown instanceof Error
+                    ? thrown
+                    : new IllegalStateException(running.consumer.name() + " failed", thrown);
+        }
+    }
+
+    /** Returns the earliest timer of all consumers. */
+    Optional<Schedule.Timer> nextTimer() {
+        return all.stream()
+                .flatMap(each -> due(each, Long.MAX_VALUE).stream())
+                .min(Comparator.comparingLong(Schedule.Timer::timeMillis));
+    }
+
+    private List<Schedule.Timer> due(Running running, long untilMillis) {
+        return store.schedule().due(running.log, untilMillis, 1).join();
+    }
+
+    /** Takes the next step with the first worker that has a timer up to this time. */
+    void sendTimers(long untilMillis) {
+        millis = untilMillis;
+        all.stream()
+                .filter(each -> !due(each, untilMillis).isEmpty())
+                .findFirst()
+                .ifPresent(each -> pass(each, REST_MILLIS));
+        millis = 0;
+    }
+
+    /** While a delivery waits for another thread, the time passes for real. */
+    private void pass(Running running, long time) {
+        current = running;
+        owner = Thread.currentThread();
+        try {
+            for (var end = uptime + time; uptime < end; ) {
+                var next = Math.min(advance(running), end);
+                if (!isDelivering || !wakeUps.tryAcquire(next - uptime, TimeUnit.MILLISECONDS)) uptime = next;
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the test was interrupted", interrupted);
+        } finally {
+            current = null;
+        }
+    }
+
+    private long advance(Running running) {
+        while (true) {
+            wakeUps.drainPermits();
+            isAdvancing = true;
+            var next = running.worker.advance(new Tick(millis, uptime));
+            isAdvancing = false;
+            var task = tasks.poll();
+            if (task != null) task.run();
+            else if (next > uptime && wakeUps.availablePermits() == 0) return next;
+        }
+    }
+
+    @Override
+    public void wake() {
+        wakeUps.release();
+        if (Thread.currentThread().equals(owner) && current != null && !isAdvancing) advance(current);
+    }
+
+    @Override
+    public Runnable run(Runnable code) {
+        tasks.add(code);
+        wake();
+        return () -> {};
+    }
+
+    @Override
+    public Activity onDelivery(Logs.Entry event) {
+        isDelivering = true;
+        return Activity.within(event.event().getTrace());
+    }
+
+    @Override
+    public void onHandled() {
+        isDelivering = false;
+        hasEnded = true;
+    }
+
+    @Override
+    public void onFailed(HeldEntity held, Throwable cause) {
+        failure = cause;
+        onHandled();
+    }
+
+    @Override
+    public DeliveryStore store() {
+        return store;
+    }
+
+    @Override
+    public EntityClient client() {
+        return client;
+    }
+
+    @Override
+    public @Nullable Entity<?, ?> entity(String type) {
+        return entities.get(type);
+    }
+
+    @Override
+    public List<String> consumers() {
+        return all.stream().map(each -> each.consumer.name()).toList();
+    }
+
+    @Override
+    public int idBytesMax() {
+        return EntityIds.BYTES_MAX;
+    }
+
+    @Override
+    public int deliveriesMax() {
+        return 2;
+    }
+
+    @Override
+    public Observer observer() {
+        return this;
+    }
+}

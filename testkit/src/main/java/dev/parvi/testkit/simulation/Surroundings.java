@@ -1,0 +1,81 @@
+package dev.parvi.testkit.simulation;
+
+import dev.parvi.core.backup.Restore;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.ownership.Ownership;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.entity.EntityType;
+import dev.parvi.protobuf.schema.Retention;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+
+/** The systems around an {@link Application}, and the parts of Parvi that a test of the simulation has broken. It must not change during a run. */
+public final class Surroundings {
+    final List<KeyedCalls> providers = new ArrayList<>();
+
+    /** By the name of its consumer, what empties a read model. */
+    final Map<String, Runnable> readModels = new LinkedHashMap<>();
+
+    final Map<String, Retention> shortened = new HashMap<>();
+    int recoveryPercent = 25;
+    boolean forcesPurges;
+    boolean hasRoster = true;
+    boolean namesEvents = true;
+    UnaryOperator<DeliveryStore> entityStores = UnaryOperator.identity();
+    UnaryOperator<DeliveryStore> workerStores = UnaryOperator.identity();
+    UnaryOperator<Ownership> ownerships = UnaryOperator.identity();
+    BiConsumer<Logs, Restore.Result> afterRestore = (store, result) -> {};
+
+    public void addProvider(KeyedCalls provider) {
+        providers.add(provider);
+    }
+
+    public void addReadModel(String consumer, Runnable empty) {
+        readModels.put(consumer, empty);
+    }
+
+    public void shorten(EntityType<?, ?> type, Duration keep) {
+        shortened.put(type.name(), type.retention().shortened(keep));
+    }
+
+    public void forcePurges() {
+        forcesPurges = true;
+    }
+
+    /** Moves every seed to a copy of its store, so that few seeds find the faults of copies. */
+    public void alwaysRecover() {
+        recoveryPercent = 100;
+    }
+
+    /** Runs nodes of a release before the roster. Several of them write the same entity, and their answers may be outdated. */
+    public void dropRoster() {
+        hasRoster = false;
+    }
+
+    /** Runs nodes of a release whose keys for other systems contain the revision, and so the generation. */
+    public void dropEventNames() {
+        namesEvents = false;
+    }
+
+    /** Decorates the store of entities, and that of workers, removals and the operator. */
+    public void decorateStores(UnaryOperator<DeliveryStore> ofEntities, UnaryOperator<DeliveryStore> ofWorkers) {
+        entityStores = ofEntities;
+        workerStores = ofWorkers;
+    }
+
+    /** Decorates what permits entities to load and to answer. */
+    public void decorateOwnerships(UnaryOperator<Ownership> ofEntities) {
+        ownerships = ofEntities;
+    }
+
+    /** Adds a last step to each restore of a backup. */
+    public void extendRestores(BiConsumer<Logs, Restore.Result> step) {
+        afterRestore = step;
+    }
+}
