@@ -62,7 +62,6 @@
     <pekko.management.version>1.1.1</pekko.management.version>
     <protobuf.version>4.36.1</protobuf.version>
     <jazzer.version>0.24.0</jazzer.version>
-    <jmh.version>1.37</jmh.version>
     <google.common.protos.version>2.63.2</google.common.protos.version>
     <protovalidate.version>1.3.0</protovalidate.version>
     <cel.version>0.14.0</cel.version>
@@ -178,7 +177,6 @@
 
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
-      <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-api</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>${google.common.protos.version}</version></dependency>
@@ -579,9 +577,6 @@
             <artifactId>forbiddenapis</artifactId>
             <version>${plugin.forbiddenapis}</version>
             <configuration>
-              <excludes>
-                <exclude>**/jmh_generated/**</exclude>
-              </excludes>
               <bundledSignatures>
                 <bundledSignature>jdk-unsafe</bundledSignature>
                 <bundledSignature>jdk-deprecated</bundledSignature>

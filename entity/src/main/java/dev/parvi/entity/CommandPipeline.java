@@ -1,5 +1,6 @@
 package dev.parvi.entity;
 
+import dev.parvi.protobuf.schema.FormerState;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -127,13 +128,22 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     private S stateIn(EventCheckpoint checkpoint, long eventRevision) {
         requireType(type.stateNames(), checkpoint.getType(), eventRevision);
         var stored = parse(type.initialState(), checkpoint.getState(), eventRevision);
-        if (!stored.getDescriptorForType().getOptions().hasExtension(OptionsProto.formerState)) return stored;
+        var known = checkpoint.getConvertedList();
+        var subject = "the state at revision " + eventRevision;
+        for (var path : known)
+            if (FormerState.has(stored.getDescriptorForType(), path))
+                throw new Unreplayable(subject + " is from a later release, which has converted its field " + path, null);
+        if (known.containsAll(type.lostFields())) return stored;
         var rest = ReservedFields.drop(stored);
         try (var ignored = ContextLoader.of(entity.getClass())) {
-            return rest.equals(stored) ? stored : entity.convertStored(rest, checkpoint.getState());
+            var converted = entity.convertStored(rest, checkpoint.getState());
+            // The former state no longer has the values that an earlier conversion has moved.
+            for (var field : rest.getAllFields().keySet())
+                if (!known.isEmpty() && !converted.getAllFields().containsKey(field))
+                    throw new IllegalStateException("convert has cleared " + field.getName() + ", which an earlier conversion may have set");
+            return converted;
         } catch (Throwable failure) {
-            throw new Unreplayable(
-                    "the state at revision " + eventRevision + " could not be converted: " + failure, failure);
+            throw new Unreplayable(subject + " could not be converted: " + failure, failure);
         }
     }
 
@@ -353,7 +363,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                         || forgets
                         || revision() > 0 && checkpoints.isDue(type.retention().keep(), now)))
             last.setCheckpoint(
-                    checkpoints.next().setType(type.stateNames().get(0)).setState(next.toByteString()));
+                    checkpoints.next().setType(type.stateNames().get(0)).setState(next.toByteString()).addAllConverted(type.lostFields()));
         var records = new ArrayList<EventRecord>(events.size());
         for (var builder : builders) records.add(builder.build());
         var place = revision();

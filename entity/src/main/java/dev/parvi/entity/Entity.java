@@ -32,7 +32,7 @@ public abstract class Entity<S extends Message, E extends Message> {
     /** Calls the entity's method for this event. Throws if this release does not know the event. */
     protected abstract S apply(S state, E event);
 
-    /** Calls the entity's method for a checkpoint that has values of the option {@code former_state}. */
+    /** Calls the entity's method for a checkpoint from before the option {@code former_state} had its fields. */
     protected S convertStored(S state, ByteString stored) throws InvalidProtocolBufferException {
         return state;
     }

@@ -1,5 +1,7 @@
 package dev.parvi.entity;
 
+import dev.parvi.protobuf.schema.FormerState;
+import java.util.Set;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
@@ -46,7 +48,8 @@ public final class EntityType<S extends Message, E extends Message> {
     private final S initialState;
     private final E event;
     private final List<String> stateNames;
-    private final List<String> eventNames;
+    private final Set<String> lostFields;
+ private final List<String> eventNames;
     private final List<ListIndex> indexes;
     private final Map<String, Method> methods;
     private final Map<String, String> comments;
@@ -65,7 +68,8 @@ public final class EntityType<S extends Message, E extends Message> {
         this.initialState = initialState;
         this.event = event;
         this.stateNames = StoredNames.of(initialState.getDescriptorForType());
-        this.eventNames = StoredNames.of(event.getDescriptorForType());
+        this.lostFields = FormerState.of(initialState.getDescriptorForType()).map(FormerState::paths).orElse(Set.of());
+ this.eventNames = StoredNames.of(event.getDescriptorForType());
         this.indexes = ListIndex.of(initialState.getDescriptorForType());
         this.methods = methods;
         this.comments = comments;
@@ -118,6 +122,11 @@ public final class EntityType<S extends Message, E extends Message> {
     /** Returns an instance of the event message, as a prototype. */
     public E event() {
         return event;
+    }
+
+    /** Returns the fields that the entity converts, as checkpoints name them. */
+    Set<String> lostFields() {
+        return lostFields;
     }
 
     /** Returns the names of the state message in stored snapshots: that of new ones, then others that can be read. */

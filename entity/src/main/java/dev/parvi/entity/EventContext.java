@@ -29,7 +29,7 @@ public interface EventContext extends EntityClient {
     /** Returns the time at which the event was decided, by the clock of its node. */
     Instant time();
 
-    /** Returns the principal on whose behalf the command ran; empty if the caller was not authenticated. */
+    /** Returns the principal on whose behalf the command ran; empty if the caller was not authenticated, and for an erasing event. */
     String principal();
 
     /** Returns the W3C trace context for calls to other systems, which continues the trace of the event; empty if there is none. */

@@ -129,7 +129,7 @@ public final class CopyClaim implements AutoCloseable {
                 });
     }
 
-    /** Lets purges go on at once. If the store does not answer, they do after the lease. */
+    /** Lets purges go on at once, until the next cut. If the store does not answer, they do after the lease. */
     @Override
     public synchronized void close() {
         if (since == 0) return;
@@ -138,7 +138,7 @@ public final class CopyClaim implements AutoCloseable {
                     if (isOwn(copies)) copies.removeRunning(name);
                 }))
                 .orTimeout(RELEASE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((released, failure) -> released)
-                .join();
+                .handle((released, failure) -> released).join();
+ since = 0;
     }
 }

@@ -47,14 +47,16 @@ import org.jspecify.annotations.Nullable;
  * determines the end of the delivery. Thread-safe.
  */
 public final class DeliveryContext implements EventContext {
-    /** Whether a class overrides {@code startedFromState}. */
+    /** Whether a class overrides {@code startedFromState}. A generated proxy, which has "$$" in its name, overrides every method. */
     private static final ClassValue<Boolean> TAKES_STATE = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return type != EventConsumer.class
-                    && (Stream.of(type.getDeclaredMethods())
-                                    .anyMatch(method -> method.getName().equals("startedFromState"))
-                            || get(type.getSuperclass()));
+            if (type == EventConsumer.class) return false;
+            return !type.getName().contains("$$")
+                            && Stream.of(type.getDeclaredMethods())
+                                    .anyMatch(method -> method.getName().equals("startedFromState")
+                                            && List.of(method.getParameterTypes()).equals(List.of(EventContext.class)))
+                    || get(type.getSuperclass());
         }
     };
 

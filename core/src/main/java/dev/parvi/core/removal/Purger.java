@@ -1,5 +1,6 @@
 package dev.parvi.core.removal;
 
+import java.util.Comparator;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.delivery.WorkerLoop;
@@ -222,17 +223,18 @@ public final class Purger implements WorkerLoop {
 
     private CompletableFuture<Void> purge(Tick now) {
         var due = waiting.values().stream()
-                .filter(each -> each.dueAt <= now.uptime())
-                .limit(PAGE)
+                .filter(each -> each.dueAt <= now.uptime()).sorted(Comparator.comparingLong(each -> each.dueAt)).limit(PAGE)
                 .toList();
         var remover = new Remover(store, now.millis(), host::isAbandoned);
         return Futures.atOnce(
                         due,
                         Remover.PARALLEL,
-                        each -> removalOf(each.held).thenCompose(remover::jobOf).thenAccept(each::begin))
-                .thenCompose(
-                        prepared -> remover.run(due.stream().map(Waiting::job).toList()))
-                .thenRun(() -> due.forEach(each -> end(each, now)));
+                        each -> removalOf(each.held).thenCompose(remover::jobOf).thenAccept(each::begin).exceptionally(failure -> {
+ each.postpone(Failures.cause(failure), RemovalJob.UNMARKED, now);
+ return null;
+ }))
+                .thenApply(done -> due.stream().filter(each -> each.job != null).toList())
+ .thenCompose(prepared -> remover.run(prepared.stream().map(Waiting::job).toList()).thenRun(() -> prepared.forEach(each -> end(each, now))));
     }
 
     /** Earlier releases have also held other events of an entity that has one of these. Its last event knows which. */

@@ -1,5 +1,8 @@
 package dev.parvi.core.removal;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.parvi.entity.MessageBytes;
+import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.positions.Withheld;
@@ -44,12 +47,21 @@ record Removal(
         return new Removal(reason, entity, known, first.isTombstone(), oldMillis, isForced, replier);
     }
 
-    /** Returns whether a recorded answer goes. Of those from earlier releases, only the name of the query is known. */
+    /** Returns whether a recorded answer goes. Of those from earlier releases, only the name of the query and the form of the reply tell its type. */
     boolean takes(StepResult result) {
         if (replier == null || !result.hasReply()) return false;
         return result.getRepliedBy().isEmpty()
-                ? replier.method(result.getReply().getMethod()) != null
+                ? mayBeOfReplier(result.getReply(), replier)
                 : result.getRepliedBy().equals(replier.name());
+    }
+
+    private static boolean mayBeOfReplier(OutcomeRecord answer, EntityType<?, ?> type) {
+        var method = type.method(answer.getMethod());
+        try {
+            return method != null && MessageBytes.parse(method.reply(), answer.getReply()).getUnknownFields().asMap().isEmpty();
+        } catch (InvalidProtocolBufferException ofAnotherType) {
+            return false;
+        }
     }
 
     Withheld interrupted() {

@@ -1,5 +1,6 @@
 package dev.parvi.core.removal;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
@@ -60,14 +61,15 @@ final class RemovalJob {
             long to,
             Function<List<Logs.Entry>, CompletableFuture<Boolean>> onPage) {
         var first = known.getOrDefault(log.log(), List.of());
-        var wanted = first.stream().filter(entry -> entry.revision() <= to).toList();
+        var isFirst = new AtomicBoolean(first.isEmpty());
+ var wanted = first.stream().filter(entry -> entry.revision() <= to).toList();
         var next =
                 (first.isEmpty() ? log.removed() : first.get(first.size() - 1).revision()) + 1;
         return (wanted.isEmpty() ? CompletableFuture.completedFuture(true) : onPage.apply(wanted))
                 .thenCompose(continues -> !continues
                         ? Futures.done()
                         : LogPages.until(store, log.log(), next, to, page -> {
-                            know(page);
+                            if (isFirst.getAndSet(false)) know(page);
                             return onPage.apply(page);
                         }));
     }

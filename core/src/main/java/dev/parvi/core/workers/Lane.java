@@ -1,5 +1,6 @@
 package dev.parvi.core.workers;
 
+import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.delivery.Delivery;
 import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.delivery.Tick;
@@ -179,7 +180,7 @@ final class Lane {
         failure = Positions.failureOf(cause);
         var pause =
                 cause instanceof NextAttempt step ? step.pause() : RetryPolicy.pause(attempts, PAUSE_MIN, PAUSE_MAX);
-        var isRetried = attempts < ATTEMPTS_MAX || cause instanceof NextAttempt;
+        var isRetried = attempts < ATTEMPTS_MAX || cause instanceof NextAttempt || Withheld.isLackingEvents(failure);
         state = new Failed(isRetried ? now.millis() + pause.toMillis() : 0);
     }
 }

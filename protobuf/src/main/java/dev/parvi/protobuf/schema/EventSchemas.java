@@ -1,5 +1,7 @@
 package dev.parvi.protobuf.schema;
 
+import java.util.HashSet;
+import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -50,10 +52,20 @@ public final class EventSchemas {
 
     /** Returns the declaration of the state in checkpoints. It stands beside that of the events, under a name that no entity type can have. */
     public static EventSchema ofState(String entityType, Descriptor state) {
-        return of(
+        var schema = of(
                 nameOfState(entityType),
                 state,
                 FormerState.of(state).map(FormerState::lost).orElse(Map.of()));
+        return schema.toBuilder().addAllReserved(reservedIn(state, new HashSet<>()).toList()).build();
+    }
+
+    private static Stream<Integer> reservedIn(Descriptor message, Set<Descriptor> seen) {
+        if (!seen.add(message)) return Stream.empty();
+        return Stream.concat(
+                message.toProto().getReservedRangeList().stream().flatMap(range -> Stream.of(range.getStart(), range.getEnd())),
+                message.getFields().stream()
+                        .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+                        .flatMap(field -> reservedIn(field.getMessageType(), seen)));
     }
 
     public static String nameOfState(String entityType) {

@@ -82,7 +82,21 @@ public final class SchemaComparison {
 
     /** Returns the schema to store when a node starts. The return of an earlier release keeps that of the later one, if it fits both. */
     public EventSchema mergedAtStart() {
-        return hasRun() && changesAtStart().isEmpty() ? stored : merged();
+        return hasRun() && changesAtStart().isEmpty() ? withRevivedFields() : merged();
+    }
+
+    /** A release that returns stores states with the fields that a later one has dropped, so that one must be compared again. */
+    private EventSchema withRevivedFields() {
+        if (data != StoredData.STATES) return stored;
+        var revived = stored.toBuilder();
+        for (var type : revived.getTypesBuilderList())
+            for (var field : type.getFieldsBuilderList())
+                if (field.getRemoved() && !field.getConverted() && declaredTypes.getOrDefault(type.getName(), SchemaType.getDefaultInstance())
+                        .getFieldsList().stream().anyMatch(now -> now.getNumber() == field.getNumber() && !now.getRemoved())) {
+                    field.clearRemoved();
+                    revived.clearReleases().addReleases(EventSchemas.digest(declared));
+                }
+        return revived.build();
     }
 
     private boolean isOneMessage() {

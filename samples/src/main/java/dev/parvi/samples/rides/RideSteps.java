@@ -76,6 +76,10 @@ public final class RideSteps extends RideConsumer {
         DriverClient.of(context).earn(ride.getDriver(), fare.build());
     }
 
+    /** Only a closed ride is erased, and nothing follows from it any more. */
+    @Override
+    protected void startedFromState(EventContext context) {}
+
     private static void close(RideStatus status, String detail, EventContext context) {
         var result = RideResult.newBuilder().setStatus(status).setDetail(detail);
         RideClient.of(context).close(context.id(), result.build());

@@ -1,5 +1,6 @@
 package dev.parvi.samples.rides;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.entity.EventContext;
@@ -178,6 +179,14 @@ final class RestorePageIT {
                     SET cents = cents + excluded.cents, revision = excluded.revision WHERE revision < excluded.revision
                     """.formatted(
                     context.id(), context.state(RideState.class).getTrip().getFareCents(), context.revision()));
+        }
+
+        /** An erased ride keeps its fare. */
+        @Override
+        protected void startedFromState(EventContext context) {
+            var ride = context.state(RideState.class);
+            if (Set.of(RideStatus.RIDE_STATUS_PAID, RideStatus.RIDE_STATUS_UNPAID, RideStatus.RIDE_STATUS_UNSERVED).contains(ride.getStatus()))
+ closed(Closed.getDefaultInstance(), context);
         }
 
         private synchronized void execute(String sql) {

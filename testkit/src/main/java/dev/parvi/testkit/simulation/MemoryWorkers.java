@@ -1,5 +1,8 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Rejection;
 import com.google.protobuf.Message;
 import dev.parvi.core.delivery.Activity;
 import dev.parvi.core.delivery.DeliveryContext;
@@ -123,7 +126,7 @@ final class MemoryWorkers implements WorkerHost, WorkerHost.Observer {
             while (!hasEnded) pass(running, REST_MILLIS);
             pass(running, REST_MILLIS);
             var failed = failure;
-            if (failed == null) return null;
+            if (failed == null) return thrown instanceof NotServing ? new CompletionException(thrown) : null;
             var isRetried = failed instanceof NextAttempt;
             positions
                     .resolve(
@@ -214,6 +217,12 @@ final class MemoryWorkers implements WorkerHost, WorkerHost.Observer {
     public void onHandled() {
         isDelivering = false;
         hasEnded = true;
+    }
+
+    /** The consumer would take the missing entity for a rejection. */
+    @Override
+    public void onRejected(EntityCommand command, Rejection rejection, boolean isAwaited) {
+        if (isAwaited && !entities.containsKey(command.type().name())) thrown = new NotServing(rejection.message());
     }
 
     @Override
