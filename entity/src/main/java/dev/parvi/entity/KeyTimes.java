@@ -76,8 +76,8 @@ public final class KeyTimes {
 
     /** Returns whether a consumer or connector has chosen the key. It may send the same for another event or record, with that one's time. */
     public static boolean isChosen(String key, Origin origin) {
-        if (origin.isConnector())
-            return !origin.isWebhook() && !key.startsWith(origin.name().substring(1));
+        if (origin.sender() == Origin.Sender.CONNECTOR)
+            return !key.startsWith(origin.name().substring(1));
         return origin.event()
                 .filter(event -> !key.startsWith(origin.name() + "/") && !isOfTimer(key, event))
                 .isPresent();

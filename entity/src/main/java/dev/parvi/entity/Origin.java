@@ -59,6 +59,25 @@ public record Origin(String name) {
         return outcome.hasOrigin() ? new Origin(outcome.getOrigin()) : ofEarlierRelease(outcome.getIdempotencyKey());
     }
 
+    /** The kinds of sender. Each has its own keys, and its own time up to which they are removed. */
+    public enum Sender {
+        CLIENT,
+        /** Also its timers. */
+        CONSUMER,
+        /** A record of another system. */
+        CONNECTOR,
+        /** The receiver of a webhook. */
+        WEBHOOK,
+        /** A node of an earlier release. */
+        UNKNOWN
+    }
+
+    public Sender sender() {
+        if (name.isEmpty()) return Sender.CLIENT;
+        if (name.startsWith(CONNECTOR)) return isWebhook() ? Sender.WEBHOOK : Sender.CONNECTOR;
+        return equals(UNKNOWN) ? Sender.UNKNOWN : Sender.CONSUMER;
+    }
+
     /** Returns whether receivers store every outcome of this origin's commands, also those without events. */
     public boolean hasFinalOutcomes() {
         return !name.isEmpty() && !equals(UNKNOWN);

@@ -11,11 +11,6 @@ import java.time.Instant;
 
 /** Converts outcomes to their stored form and back. Used by Parvi; not for applications. */
 public final class OutcomeRecords {
-    /** The revision in an outcome whose reply was removed with its deleted entity. The reply is empty then. */
-    public static final long REPLY_ERASED = -1;
-
-    /** The same, if the event that caused the command had been handled by then. */
-    public static final long REPLY_ERASED_WHEN_DONE = -2;
 
     /** The message of {@link Rejection.Code#KEY_EXPIRED}. */
     public static final String EXPIRED =
@@ -150,7 +145,7 @@ public final class OutcomeRecords {
                 return Rejection.ofField(
                         Rejection.Code.valueOf(rejected.getCode()), rejected.getField(), rejected.getMessage());
             var reply = MessageBytes.parse(command.method().reply(), known.getReply());
-            var erased = known.getSenderDone() ? REPLY_ERASED_WHEN_DONE : REPLY_ERASED;
+            var erased = (known.getSenderDone() ? ErasedReply.HANDLED : ErasedReply.UNSEEN).mark();
             return new CommandOutcome.Completed(known.getReplyErased() ? erased : known.getRevision(), reply, true);
         } catch (InvalidProtocolBufferException | IllegalArgumentException damaged) {
             return Rejection.causedBy(damaged, Rejection.Code.ENTITY_FAILED, "the stored outcome cannot be read");

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventLog.Append;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The conformance suite for all stores. {@link ConformanceProofTest} verifies that it can fail. */
@@ -147,6 +149,32 @@ public abstract class EventStoreConformance extends FeedConformance {
         assertThat(client.append("a", 2, "rival", "again")).isEqualTo(new Fenced(3));
         assertThat(client.append("a", 0, "w", "one", "two", "three")).isEqualTo(new Fenced(3));
         assertThat(client.append("a", 3, "w", "four")).isEqualTo(new Appended(4));
+    }
+
+    @Test
+    void many_deletions_at_once_each_take_their_events() {
+        var names = IntStream.range(0, 50).mapToObj(n -> "a" + n).toList();
+        for (var name : names) client.append(name, 0, "w", "one", "two", "three");
+        names.stream()
+                .flatMap(name -> Stream.of(store.deleteTo(name, 1), store.deleteTo(name, 2), store.deleteTo(name, 1)))
+                .toList()
+                .forEach(CompletableFuture::join);
+        for (var name : names) assertThat(client.records(name)).containsExactly("three");
+    }
+
+    @Test
+    void a_prefetch_returns_the_start_of_each_range_without_gaps() {
+        client.append("a", 0, "w", "one", "two", "three", "x".repeat(5_000), "five");
+        get(store.deleteTo("a", 1));
+        var found = get(store.prefetch(List.of(
+                new DeliveryStore.Range("a", 1, 9),
+                new DeliveryStore.Range("none", 1, 9),
+                new DeliveryStore.Range("a", DeliveryStore.Range.LAST, 1),
+                new DeliveryStore.Range("a", 3, 1))));
+        var all = List.of(List.of(2L, 3L, 4L, 5L), List.of(), List.of(5L), List.of(3L));
+        for (var n = 0; n < all.size(); n++)
+            assertThat(found.get(n).stream().map(StoredEvent::revision).toList())
+                    .isEqualTo(all.get(n).subList(0, found.get(n).size()));
     }
 
     @Test

@@ -98,6 +98,7 @@ public final class CopyClaim implements AutoCloseable {
     synchronized void onCut(Round round, ExportCut cut) {
         seen = round.known;
         if (reached != null) reached = Instant.ofEpochMilli(cut.getEarliestMillis());
+        renew();
     }
 
     /** Reports to the store if that is due. Call it often. */
@@ -135,10 +136,13 @@ public final class CopyClaim implements AutoCloseable {
         if (since == 0) return;
         Futures.done()
                 .thenCompose(begun -> Copies.change(logs, (copies, revision) -> {
-                    if (isOwn(copies)) copies.removeRunning(name);
+                    if (!isOwn(copies)) return;
+                    copies.removeRunning(name);
+                    if (reached != null) copies.putMillis(name, reached.toEpochMilli());
                 }))
                 .orTimeout(RELEASE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((released, failure) -> released).join();
- since = 0;
+                .handle((released, failure) -> released)
+                .join();
+        since = 0;
     }
 }

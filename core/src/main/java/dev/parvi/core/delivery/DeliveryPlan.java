@@ -3,11 +3,12 @@ package dev.parvi.core.delivery;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.entity.ErasedReply;
 import dev.parvi.protobuf.PlannedStep;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Compares what one delivery is about to do with the earlier deliveries of its event, and records it if it may take effect. Not thread-safe. */
@@ -74,10 +75,10 @@ final class DeliveryPlan {
     /** @param isRepeated whether an earlier delivery has recorded the command or query */
     void onOutcome(EntityCommand command, CommandOutcome outcome, boolean isRepeated) {
         if (command.hasFinalOutcome()) taken.add(command.idempotencyKey());
-        var revision = outcome instanceof CommandOutcome.Completed completed ? completed.revision() : 0;
-        if (revision < 0) erased = command.entity();
+        var lost = ErasedReply.in(outcome);
+        if (lost.isPresent()) erased = command.entity();
         // Several events may share a key that the consumer has chosen.
-        wasHandled |= revision == OutcomeRecords.REPLY_ERASED_WHEN_DONE
+        wasHandled |= lost.equals(Optional.of(ErasedReply.HANDLED))
                 && isRepeated
                 && context.hasDerivedKey(command)
                 && !context.isForced();

@@ -112,19 +112,23 @@ public record RemovalLog(Logs logs, String name, long head, RemovalEntry last) {
 
     /** Returns the latest time of a removed key of this kind of sender. */
     public long horizonOf(Origin origin) {
-        if (origin.isWebhook()) return last.getWebhookMillis();
-        if (origin.isConnector()) return last.getConnectorMillis();
-        return origin.hasFinalOutcomes() ? last.getConsumerMillis() : last.getClientMillis();
+        return switch (origin.sender()) {
+            case CLIENT, UNKNOWN -> last.getClientMillis();
+            case CONSUMER -> last.getConsumerMillis();
+            case CONNECTOR -> last.getConnectorMillis();
+            case WEBHOOK -> last.getWebhookMillis();
+        };
     }
 
     /** Adds the time of an outcome's key to those that {@link #advance} gets. */
     public static void include(OutcomeRecord outcome, RemovalEntry.Builder times) {
-        var origin = Origin.of(outcome);
         var millis = KeyTimes.of(outcome);
-        if (origin.isWebhook()) times.setWebhookMillis(Math.max(times.getWebhookMillis(), millis));
-        else if (origin.isConnector()) times.setConnectorMillis(Math.max(times.getConnectorMillis(), millis));
-        else if (origin.hasFinalOutcomes()) times.setConsumerMillis(Math.max(times.getConsumerMillis(), millis));
-        else times.setClientMillis(Math.max(times.getClientMillis(), millis));
+        switch (Origin.of(outcome).sender()) {
+            case CLIENT, UNKNOWN -> times.setClientMillis(Math.max(times.getClientMillis(), millis));
+            case CONSUMER -> times.setConsumerMillis(Math.max(times.getConsumerMillis(), millis));
+            case CONNECTOR -> times.setConnectorMillis(Math.max(times.getConnectorMillis(), millis));
+            case WEBHOOK -> times.setWebhookMillis(Math.max(times.getWebhookMillis(), millis));
+        }
     }
 
     /** Announces that outcomes with keys up to these times will be removed. Returns false if the log has changed since it was read. */

@@ -2,6 +2,7 @@ package dev.parvi.core.outcomes;
 
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.Origin;
 import dev.parvi.entity.Rejection;
 import java.time.Duration;
 
@@ -37,9 +38,7 @@ public final class RetryPolicy {
                     // A connector cannot hold a record. It reports the record as a dead letter, which must not take
                     // effect later. A webhook holds its event.
                     case ENTITY_FAILED ->
-                        command.origin().isConnector() && !command.origin().isWebhook()
-                                ? Verdict.FINAL
-                                : Verdict.FAILED;
+                        command.origin().sender() == Origin.Sender.CONNECTOR ? Verdict.FINAL : Verdict.FAILED;
                     default -> Verdict.FINAL;
                 },
                 notServing -> Verdict.RETRY,

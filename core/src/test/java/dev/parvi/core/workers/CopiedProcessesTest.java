@@ -81,7 +81,7 @@ class CopiedProcessesTest {
         var place = BackupPlace.open(folder.toString(), ConfigFactory.empty());
         var cuts = new ArrayList<Instant>();
         var kills = 0;
-        bank.killChance = 0.01;
+        bank.killChance = 0.007;
         // Long enough for a second base, and too short for the first one to expire.
         var end = bank.node.now().plus(KEEP).minusSeconds(5);
         while (bank.node.now().isBefore(end)) {

@@ -9,11 +9,14 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions.Resolution;
+import dev.parvi.core.removal.Copies;
 import dev.parvi.core.removal.Purger;
+import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandOutcome.Completed;
 import dev.parvi.entity.Ledger;
 import dev.parvi.entity.LedgerCommands;
+import dev.parvi.entity.LedgerEvent;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.Rejection;
@@ -21,10 +24,14 @@ import dev.parvi.entity.Total;
 import dev.parvi.entity.keys.WebhookKeys;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.protobuf.OutcomeEntry;
+import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.RunningCopy;
+import dev.parvi.protobuf.Tombstone;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +55,77 @@ class PurgeTest {
         assertThat(history("ledger/s")).extracting(Logs.Entry::revision).containsExactly(2L);
         assertThat(history(".steps/steps/ledger/s")).isEmpty();
         assertThat(node.held(PURGER)).isEmpty();
+    }
+
+    @Test
+    void the_outcomes_of_a_history_with_large_events_all_remain() {
+        var events = IntStream.range(0, 250)
+                .mapToObj(n -> Logs.event(LedgerEvent.getDefaultInstance())
+                        .setTrace("x".repeat(n < 200 ? 500 : 0))
+                        .setOutcome(OutcomeRecord.newBuilder()
+                                .setIdempotencyKey("k" + n)
+                                .setOrigin("hooks/1/order/o"))
+                        .build())
+                .toList();
+        node.store.append("ledger/a", 0, events).join();
+        node.store
+                .append(
+                        "ledger/a",
+                        250,
+                        List.of(Logs.event(Tombstone.getDefaultInstance()).build()))
+                .join();
+        node.start().startPurger().pass(20);
+
+        assertThat(history("ledger/a")).hasSize(1);
+        assertThat(node.store.find(".outcomes/ledger/a", "k0", Long.MAX_VALUE).join())
+                .hasSize(1);
+        assertThat(node.store.head(".outcomes/ledger/a").join()).isEqualTo(250);
+    }
+
+    @Test
+    void a_purge_takes_the_steps_and_timers_of_a_consumer_that_was_removed() {
+        node.reactions.put("s/1", context -> send(context.at(context.time().plusSeconds(3_600)), "a", "Add", 70));
+        node.add("s", 1).start().pass(2).kill();
+        var owner = new PositionLog(node.store, VirtualNode.CONSUMER, node.store.workerOf("ledger/s")).name();
+        assertThat(node.store.schedule().of(owner, "ledger/s").join()).hasSize(1);
+        new ConsumerCheck(node.events, List.of(Ledger.TYPE), List.of(), List.of(VirtualNode.CONSUMER)).record();
+        node.startPurger().ask(deletion("s", ""));
+        node.pass(20);
+
+        assertThat(history("ledger/s")).hasSize(1);
+        assertThat(history(".steps/steps/ledger/s")).isEmpty();
+        assertThat(node.store.schedule().of(owner, "ledger/s").join()).isEmpty();
+    }
+
+    @Test
+    void a_purge_goes_on_without_a_consumer_that_a_rollback_has_taken_away() {
+        node.start().pass(2).kill().add("s", 1).ask(deletion("s", ""));
+        node.startPurger().pass(20);
+        assertThat(history("ledger/s")).hasSize(2);
+
+        node.isAbandoned = true;
+        node.pass(40);
+        assertThat(history("ledger/s")).hasSize(1);
+    }
+
+    @Test
+    void a_purge_waits_for_a_running_copy_until_its_claim_has_run_out() {
+        var until = node.now().plusSeconds(200).toEpochMilli();
+        Copies.change(
+                        node.store,
+                        (copies, revision) -> copies.putRunning(
+                                "export:1",
+                                RunningCopy.newBuilder()
+                                        .setSince(revision)
+                                        .setUntilMillis(until)
+                                        .build()))
+                .join();
+        node.add("s", 1).start().startPurger().ask(deletion("s", ""));
+        node.pass(190);
+        assertThat(reason()).isEqualTo("the purge waits for the next cut of export:1");
+
+        node.pass(50);
+        assertThat(history("ledger/s")).hasSize(1);
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.parvi.entity.keys;
 import com.google.protobuf.StringValue;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.ErasedReply;
 import dev.parvi.entity.KeyTimes;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.OutcomeRecords;
@@ -47,7 +48,7 @@ public final class WebhookKeys {
 
     /** Returns what a client gets. Unlike a consumer, it is not prevented from acting on a reply that an erasure has emptied. */
     public static CommandOutcome forClient(CommandOutcome.Completed completed) {
-        return completed.revision() >= 0
+        return ErasedReply.in(completed).isEmpty()
                 ? completed
                 : Rejection.of(
                         Rejection.Code.KEY_EXPIRED,

@@ -38,6 +38,7 @@ class ClassesCommandTest {
                 "package dev.parvi.kafka; public interface RecordHandler {}",
                 "public abstract class ItemEntity extends dev.parvi.entity.Entity {}",
                 "public class Bought extends ItemEntity {}",
+                "public abstract class CarConsumer extends dev.parvi.entity.EventConsumer { private static final boolean HAS_RETENTION = true; }",
                 "public abstract class ItemConsumer extends dev.parvi.entity.EventConsumer {"
                         + " private static final String PROTO_FILE = \"item.proto\"; }");
     }
@@ -57,6 +58,22 @@ class ClassesCommandTest {
         assertThat(classes.resolve(CONSUMERS)).hasContent("shop.Mail");
         assertThat(classes.resolve("META-INF/services/dev.parvi.kafka.RecordHandler"))
                 .hasContent("shop.Orders");
+    }
+
+    @Test
+    void a_consumer_that_would_miss_removed_events_is_named() throws IOException {
+        build(
+                "public class Report extends CarConsumer {}",
+                "public class Tracker extends CarConsumer { protected void startedFromState(Object context) {} }",
+                "public class Mail extends ItemConsumer {}");
+        assertThat(new ProjectClasses(
+                                List.of(classes),
+                                new URLClassLoader(new URL[] {library.toUri().toURL()}, null))
+                        .warnings())
+                .singleElement()
+                .asString()
+                .startsWith("[WARNING] shop.Report ")
+                .contains("startedFromState");
     }
 
     @Test

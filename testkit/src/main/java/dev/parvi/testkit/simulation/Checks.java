@@ -9,6 +9,7 @@ import dev.parvi.core.positions.Positions;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.ErasedReply;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.OwnEvents;
@@ -223,7 +224,9 @@ final class Checks {
         return first instanceof CommandOutcome.Completed one
                 && second instanceof CommandOutcome.Completed other
                 && (one.revision() == other.revision() && one.reply().equals(other.reply())
-                        || mayBePurged && (one.revision() < 0 || other.revision() < 0));
+                        || mayBePurged
+                                && (ErasedReply.in(one).isPresent()
+                                        || ErasedReply.in(other).isPresent()));
     }
 
     /** The events of an entity are delivered in order. */

@@ -1,13 +1,31 @@
 package dev.parvi.persistence.postgres;
 
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.persistence.DamagedRecord;
+import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.sql.SqlReads;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The queries of readers, on one connection. Not thread-safe. */
 final class PostgresReads extends SqlReads {
     /** Limits the events in memory. An event may have up to a megabyte. */
     private static final int FETCH_SIZE = 100;
+
+    /** A larger event ends its range, and is left to an ordinary read. */
+    private static final int PREFETCHED_BYTES_MAX = 2_048;
+
+    private static final String PREFETCH =
+            "SELECT wanted.n, found.writer, CASE WHEN octet_length(found.record) <= " + PREFETCHED_BYTES_MAX
+                    + " THEN found.record END, found.checksum, found.revision"
+                    + " FROM unnest(?::text[], ?::bigint[], ?::int[]) WITH ORDINALITY AS wanted(id, first, max, n),"
+                    + " LATERAL (SELECT number, CASE wanted.first WHEN 0 THEN head ELSE wanted.first END AS first, deleted FROM entity WHERE id = wanted.id LIMIT 1) AS log,"
+                    + " LATERAL (SELECT revision, writer, record, checksum FROM event WHERE entity = log.number AND revision >= greatest(log.first, log.deleted + 1)"
+                    + " ORDER BY revision LIMIT wanted.max) AS found ORDER BY wanted.n, found.revision";
 
     private static final Dialect DIALECT = new Dialect(
             "SELECT number, head, deleted FROM entity WHERE id = ?",
@@ -28,6 +46,41 @@ final class PostgresReads extends SqlReads {
         findSnapshots.setFetchSize(1);
         findKeys.setFetchSize(50 * FETCH_SIZE);
         feed = new PostgresFeed(connection, url, delay, this);
+    }
+
+    List<List<StoredEvent>> prefetch(List<DeliveryStore.Range> ranges) throws SQLException {
+        var found = Stream.<List<StoredEvent>>generate(ArrayList::new)
+                .limit(ranges.size())
+                .toList();
+        try (var select = connection.prepareStatement(PREFETCH)) {
+            select.setArray(
+                    1,
+                    connection.createArrayOf(
+                            "text",
+                            ranges.stream().map(DeliveryStore.Range::log).toArray()));
+            select.setArray(
+                    2,
+                    connection.createArrayOf(
+                            "bigint",
+                            ranges.stream().map(DeliveryStore.Range::from).toArray()));
+            select.setArray(
+                    3,
+                    connection.createArrayOf(
+                            "int", ranges.stream().map(DeliveryStore.Range::max).toArray()));
+            try (var rows = select.executeQuery()) {
+                for (var ended = -1; rows.next(); ) {
+                    var n = rows.getInt(1) - 1;
+                    if (n == ended) continue;
+                    var log = ranges.get(n).log();
+                    try {
+                        found.get(n).add(event(rows, log, log.getBytes(StandardCharsets.UTF_8), rows.getLong(5)));
+                    } catch (DamagedRecord largeOrDamaged) {
+                        ended = n;
+                    }
+                }
+            }
+        }
+        return found;
     }
 
     PostgresFeed feed() {

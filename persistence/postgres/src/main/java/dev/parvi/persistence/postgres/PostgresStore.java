@@ -1,6 +1,7 @@
 package dev.parvi.persistence.postgres;
 
 import dev.parvi.core.logs.DataKind;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.StoreThreads;
 import dev.parvi.persistence.sql.ReaderPool;
@@ -102,6 +103,11 @@ final class PostgresStore extends SqlStore<PostgresReads> {
     @Override
     public CompletableFuture<Void> replay(String entity, long from, long to, long max, Consumer<StoredEvent> onEvent) {
         return new PagedReplay(readers, entity, from, to, max, onEvent).run();
+    }
+
+    @Override
+    public CompletableFuture<List<List<StoredEvent>>> prefetch(List<DeliveryStore.Range> ranges) {
+        return readers.read(reads -> reads.prefetch(ranges));
     }
 
     @Override

@@ -51,6 +51,7 @@ final class PostgresTables implements SqlTables {
     private final SqlSnapshots snapshots;
     private final SqlTimers timers;
     private final EntryBatch entries;
+    private final DeletionBatch deletions;
     private final Map<String, Row> rows = new HashMap<>();
     private boolean inDoubt;
     private boolean wrote;
@@ -76,6 +77,7 @@ final class PostgresTables implements SqlTables {
         snapshots = new SqlSnapshots(connection);
         timers = new SqlTimers(connection);
         entries = new EntryBatch(connection);
+        deletions = new DeletionBatch(connection);
     }
 
     /**
@@ -89,6 +91,7 @@ final class PostgresTables implements SqlTables {
         rows.clear();
         batch.clear();
         entries.clear();
+        deletions.clear();
         var ids = group.stream().map(WriteTask::entity).distinct().toArray();
         var added = group.stream()
                 .filter(WriteTask::addsEntity)
@@ -149,8 +152,14 @@ final class PostgresTables implements SqlTables {
     public boolean deleteTo(String entity, long revision) throws SQLException {
         var row = rows.get(entity);
         if (row == null) return false;
-        flush();
         var last = Math.min(revision, row.head);
+        if (last > row.deleted && last - row.deleted < DELETED_MAX) {
+            wrote = true;
+            row.deleted = last;
+            deletions.add(row.number, last);
+            return false;
+        }
+        flush();
         if (last > row.deleted) markDeleted(row, last);
         deleteEvents.setLong(1, row.number);
         deleteEvents.setLong(2, row.number);
@@ -210,10 +219,11 @@ final class PostgresTables implements SqlTables {
         return true;
     }
 
-    /** Stores the gathered events and entries. */
+    /** Stores the gathered events, entries and removals. */
     void flush() throws SQLException {
         batch.flush();
         entries.flush();
+        deletions.flush();
     }
 
     /** Returns whether the same append is stored already: a retry whose first answer was lost. */

@@ -276,9 +276,12 @@ final class LostReport {
 
     /** The commands of a timer are those of the consumer that has set it. */
     private static String senderOf(Origin origin) {
-        if (origin.equals(Origin.CLIENT)) return "client";
-        if (origin.equals(Origin.UNKNOWN)) return "unknown";
-        return origin.isConnector() ? "connector" : "consumer";
+        return switch (origin.sender()) {
+            case CLIENT -> "client";
+            case CONSUMER -> "consumer";
+            case CONNECTOR, WEBHOOK -> "connector";
+            case UNKNOWN -> "unknown";
+        };
     }
 
     private static String nameOf(Status status) {

@@ -3,6 +3,7 @@ package dev.parvi.runtime.command.copy;
 import dev.parvi.core.inspection.LostCommands.Missing;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.Origin;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.runtime.history.MessageJson;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ record Repetition(@Nullable MessageJson request, String path, String advice) {
                         .orElse(null);
         var last = command.events().get(events.size() - 1);
         var origin = command.origin();
-        if (origin.isConnector() && !origin.isWebhook())
+        if (origin.sender() == Origin.Sender.CONNECTOR)
             return without(request, "Do not repeat it: the connector reads its record again.");
         if (last.isTombstone() || OwnEvents.forgets(last.event(), last.revision()))
             return without(request, "It deletes data: repeat it last, with parvi delete-again if a backup has it.");
