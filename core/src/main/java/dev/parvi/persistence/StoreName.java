@@ -43,7 +43,7 @@ public final class StoreName {
     }
 
     /** Returns a view of the store whose feed has cursors with the name. */
-    EventStore inFeed() {
+    public EventStore inFeed() {
         InvocationHandler handler = (view, method, arguments) -> {
             try {
                 return switch (method.getName()) {

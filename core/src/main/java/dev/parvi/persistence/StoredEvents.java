@@ -33,7 +33,7 @@ public final class StoredEvents {
     }
 
     /** Returns the key by which the event is indexed. Generated keys are not: only their HTTP server retries, and it searches the latest events. */
-    static String keyOf(EventRecord event) {
+    public static String keyOf(EventRecord event) {
         var sent = event.getOutcome().getIdempotencyKey();
         return sent.startsWith(EntityCommand.GENERATED_KEY_PREFIX) ? "" : sent;
     }
@@ -47,7 +47,7 @@ public final class StoredEvents {
     }
 
     /** Returns the whole record. Throws {@link DamagedRecord} if it is unreadable. */
-    static JournalRecord parse(StoredEvent stored) {
+    public static JournalRecord parse(StoredEvent stored) {
         try {
             return JournalRecord.parseFrom(stored.record());
         } catch (InvalidProtocolBufferException unreadable) {

@@ -11,8 +11,6 @@
  * <p>All durable stores are in separate modules and are found through {@link EventStore.Provider}. They share {@link StoreCounters},
  * {@link RecordChecksum} and the conformance suite in this module's tests.
  *
- * <p>{@code RecordCodec} encodes objects under the name of their protobuf message, never the name of a Java class.
- *
  * <p>{@link EntitySnapshots} selects the snapshots that replay may start from: those made by the current code or by equivalent code.
  */
 @NullMarked

@@ -1,7 +1,7 @@
 package dev.parvi.runtime;
 
 import dev.parvi.http.signin.SignIn;
-import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.protobuf.NodeName;
 import dev.parvi.runtime.config.Build;
 import dev.parvi.runtime.config.Hosting;

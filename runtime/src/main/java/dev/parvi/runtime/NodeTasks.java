@@ -7,7 +7,7 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.metrics.TaskMetrics;
-import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.protobuf.schema.Retention;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.cluster.StoreOwnership;

@@ -2,8 +2,8 @@ package dev.parvi.runtime;
 
 import dev.parvi.core.schema.StoredIndexes;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.UnusableStore;
+import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.cluster.StoreOwnership;
 import dev.parvi.runtime.code.StoredSchemas;

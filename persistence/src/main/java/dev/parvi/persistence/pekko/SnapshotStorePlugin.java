@@ -2,8 +2,6 @@ package dev.parvi.persistence.pekko;
 
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.persistence.EventStoreExtension;
-import dev.parvi.persistence.RecordCodec;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.protobuf.SnapshotRecord;
 import java.time.Instant;

@@ -1,5 +1,5 @@
 /**
- * Connects the store to Pekko Persistence. {@link dev.parvi.persistence.EventStoreExtension} holds the store of an actor system, which
+ * Connects the store to Pekko Persistence. {@link dev.parvi.persistence.pekko.EventStoreExtension} holds the store of an actor system, which
  * {@code JournalPlugin} and {@code SnapshotStorePlugin} use.
  */
 @NullMarked

@@ -1,7 +1,6 @@
 package dev.parvi.persistence.sql;
 
 import dev.parvi.entity.NotServing;
-import dev.parvi.persistence.StoreThreads;
 import dev.parvi.tasks.Daemons;
 import java.sql.SQLException;
 import java.util.List;

@@ -5,7 +5,6 @@ import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendLimits;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.EventStoreExtension;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,6 @@
 package dev.parvi.persistence.pekko;
 
 import com.typesafe.config.Config;
-import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.StoreClient;
 import org.apache.pekko.persistence.CapabilityFlag;
 import org.apache.pekko.persistence.SnapshotMetadata;

@@ -12,7 +12,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.protobuf.WorkerHint;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.PeriodicTask;
@@ -34,6 +34,7 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the workers of all consumers that belong to this node. */
 public final class Consumers {
@@ -177,7 +178,7 @@ public final class Consumers {
             if (nodes.size() == members.size()) onAllNodes.add(consumer.name());
             else onAllNodes.remove(consumer.name());
 
-            assign(consumer, refreshed(consumer.name(), allWant && consumer.isDivisible()), nodes, self);
+            assign(consumer, refreshed(consumer.name(), allWant && consumer.isConsumer()), nodes, self);
         }
     }
 
@@ -202,12 +203,16 @@ public final class Consumers {
         for (var number : Workers.all()) {
             var worker = Hints.nameOf(consumer.name(), number);
             var owner = owners.getOrDefault(number, "");
-            if (!readers.contains(number) || !consumer.isDivisible()) hints.forget(worker);
-            else Optional.ofNullable(nodes.get(owner)).ifPresent(node -> hints.route(worker, node));
+            if (consumer.isConsumer()) route(worker, readers.contains(number), nodes.get(owner));
             if (owner.equals(self) && (readers.contains(number) || known.mayHaveTimers(number)))
                 running.computeIfAbsent(worker, name -> begin(consumer, number, known));
             else Optional.ofNullable(running.remove(worker)).ifPresent(WorkerThread::stop);
         }
+    }
+
+    private void route(String worker, boolean isReader, @Nullable Address node) {
+        if (!isReader) hints.forget(worker);
+        else if (node != null) hints.route(worker, node);
     }
 
     private WorkerThread begin(WorkerKind consumer, int number, Divisions known) {

@@ -8,13 +8,13 @@ import dev.parvi.entity.EventConsumer;
 import java.util.function.BiFunction;
 
 /** What the workers with one name do: deliver to a consumer, or purge a type. */
-record WorkerKind(String name, String type, boolean isDivisible, BiFunction<Integer, WorkerHost, WorkerLoop> start) {
+record WorkerKind(String name, String type, boolean isConsumer, BiFunction<Integer, WorkerHost, WorkerLoop> start) {
     static WorkerKind of(EventConsumer<?> consumer) {
         return new WorkerKind(
                 consumer.name(), consumer.type().name(), true, (number, host) -> new Worker(consumer, number, host));
     }
 
-    /** Purges are too rare for more workers. */
+    /** Purges are too rare for more workers, and too late for hints. */
     static WorkerKind purging(String type) {
         return new WorkerKind(Purger.nameOf(type), type, false, (number, host) -> new Purger(type, number, host));
     }

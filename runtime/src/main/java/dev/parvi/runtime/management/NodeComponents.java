@@ -3,7 +3,7 @@ package dev.parvi.runtime.management;
 import dev.parvi.entity.text.Passwords;
 import dev.parvi.metrics.MetricsPage;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.EventStoreExtension;
+import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.protobuf.Finding;
 import dev.parvi.runtime.backup.NodeBackup;
 import dev.parvi.runtime.cluster.ClusterFindings;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.parvi.persistence.EventStoreExtension;
 import dev.parvi.persistence.StoreClient;
+import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.protobuf.EventRecord;
 import java.time.Duration;
 import java.util.stream.LongStream;

@@ -2,10 +2,10 @@ package dev.parvi.persistence.sqlite;
 
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.RecordChecksum;
-import dev.parvi.persistence.StoreThreads;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.sql.ReaderPool;
 import dev.parvi.persistence.sql.SqlStore;
+import dev.parvi.persistence.sql.StoreThreads;
 import dev.parvi.persistence.sql.WriteQueue;
 import dev.parvi.tasks.Daemons;
 import java.io.IOException;

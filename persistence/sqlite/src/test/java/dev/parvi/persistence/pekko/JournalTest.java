@@ -7,8 +7,6 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventLog;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.EventStoreExtension;
-import dev.parvi.persistence.GeneratedKeySearch;
 import dev.parvi.persistence.SnapshotLog;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.sqlite.SqliteFile;

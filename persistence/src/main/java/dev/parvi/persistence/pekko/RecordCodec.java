@@ -1,11 +1,13 @@
-package dev.parvi.persistence;
+package dev.parvi.persistence.pekko;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.parvi.core.lists.ListedEvent;
 import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
+import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.ForeignRecord;
 import dev.parvi.protobuf.JournalRecord;

@@ -1,4 +1,4 @@
-package dev.parvi.persistence;
+package dev.parvi.persistence.sql;
 
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package dev.parvi.persistence;
+package dev.parvi.persistence.pekko;
 
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.CommandPipeline;
@@ -8,7 +8,11 @@ import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.EntitySnapshots;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.persistence.PersistenceSettings;
+import dev.parvi.persistence.StoreName;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,8 @@
-package dev.parvi.persistence;
+package dev.parvi.persistence.pekko;
 
 import dev.parvi.entity.KeySpelling;
 import dev.parvi.entity.NotServing;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
