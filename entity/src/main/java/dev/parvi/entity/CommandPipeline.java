@@ -1,6 +1,5 @@
 package dev.parvi.entity;
 
-import dev.parvi.protobuf.schema.FormerState;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -13,10 +12,10 @@ import dev.parvi.protobuf.EventCheckpoint;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.InnerQuery;
-import dev.parvi.protobuf.OptionsProto;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.protobuf.Tombstone;
+import dev.parvi.protobuf.schema.FormerState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -132,7 +131,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         var subject = "the state at revision " + eventRevision;
         for (var path : known)
             if (FormerState.has(stored.getDescriptorForType(), path))
-                throw new Unreplayable(subject + " is from a later release, which has converted its field " + path, null);
+                throw new Unreplayable(
+                        subject + " is from a later release, which has converted its field " + path, null);
         if (known.containsAll(type.lostFields())) return stored;
         var rest = ReservedFields.drop(stored);
         try (var ignored = ContextLoader.of(entity.getClass())) {
@@ -140,7 +140,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
             // The former state no longer has the values that an earlier conversion has moved.
             for (var field : rest.getAllFields().keySet())
                 if (!known.isEmpty() && !converted.getAllFields().containsKey(field))
-                    throw new IllegalStateException("convert has cleared " + field.getName() + ", which an earlier conversion may have set");
+                    throw new IllegalStateException(
+                            "convert has cleared " + field.getName() + ", which an earlier conversion may have set");
             return converted;
         } catch (Throwable failure) {
             throw new Unreplayable(subject + " could not be converted: " + failure, failure);
@@ -362,8 +363,11 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                 && (isOwn
                         || forgets
                         || revision() > 0 && checkpoints.isDue(type.retention().keep(), now)))
-            last.setCheckpoint(
-                    checkpoints.next().setType(type.stateNames().get(0)).setState(next.toByteString()).addAllConverted(type.lostFields()));
+            last.setCheckpoint(checkpoints
+                    .next()
+                    .setType(type.stateNames().get(0))
+                    .setState(next.toByteString())
+                    .addAllConverted(type.lostFields()));
         var records = new ArrayList<EventRecord>(events.size());
         for (var builder : builders) records.add(builder.build());
         var place = revision();

@@ -1,7 +1,5 @@
 package dev.parvi.entity;
 
-import dev.parvi.protobuf.schema.FormerState;
-import java.util.Set;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
@@ -11,6 +9,7 @@ import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.InnerAnswer;
 import dev.parvi.protobuf.InnerQuery;
 import dev.parvi.protobuf.OptionsProto;
+import dev.parvi.protobuf.schema.FormerState;
 import dev.parvi.protobuf.schema.ListIndex;
 import dev.parvi.protobuf.schema.Retention;
 import dev.parvi.protobuf.schema.StoredNames;
@@ -19,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,7 @@ public final class EntityType<S extends Message, E extends Message> {
     private final E event;
     private final List<String> stateNames;
     private final Set<String> lostFields;
- private final List<String> eventNames;
+    private final List<String> eventNames;
     private final List<ListIndex> indexes;
     private final Map<String, Method> methods;
     private final Map<String, String> comments;
@@ -68,8 +68,10 @@ public final class EntityType<S extends Message, E extends Message> {
         this.initialState = initialState;
         this.event = event;
         this.stateNames = StoredNames.of(initialState.getDescriptorForType());
-        this.lostFields = FormerState.of(initialState.getDescriptorForType()).map(FormerState::paths).orElse(Set.of());
- this.eventNames = StoredNames.of(event.getDescriptorForType());
+        this.lostFields = FormerState.of(initialState.getDescriptorForType())
+                .map(FormerState::paths)
+                .orElse(Set.of());
+        this.eventNames = StoredNames.of(event.getDescriptorForType());
         this.indexes = ListIndex.of(initialState.getDescriptorForType());
         this.methods = methods;
         this.comments = comments;

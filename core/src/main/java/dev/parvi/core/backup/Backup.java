@@ -163,8 +163,8 @@ public final class Backup implements ContinuousCopy {
 
     /** Begins a base that does not follow the changes so far. */
     private StoreReader startAnew() {
- claim.close();
- file = null;
+        claim.close();
+        file = null;
         if (state.getBasesCount() > 0 && base().getLast() == 0) state.removeBases(state.getBasesCount() - 1);
         state.addBasesBuilder().setFirst(state.getNumber() + 1);
         return readerFrom(StoreReader.start(store, ""));

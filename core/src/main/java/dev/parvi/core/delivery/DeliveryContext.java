@@ -55,7 +55,8 @@ public final class DeliveryContext implements EventContext {
             return !type.getName().contains("$$")
                             && Stream.of(type.getDeclaredMethods())
                                     .anyMatch(method -> method.getName().equals("startedFromState")
-                                            && List.of(method.getParameterTypes()).equals(List.of(EventContext.class)))
+                                            && List.of(method.getParameterTypes())
+                                                    .equals(List.of(EventContext.class)))
                     || get(type.getSuperclass());
         }
     };

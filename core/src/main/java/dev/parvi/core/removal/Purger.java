@@ -1,6 +1,5 @@
 package dev.parvi.core.removal;
 
-import java.util.Comparator;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.delivery.WorkerLoop;
@@ -18,6 +17,7 @@ import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.HeldEntity;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -223,18 +223,25 @@ public final class Purger implements WorkerLoop {
 
     private CompletableFuture<Void> purge(Tick now) {
         var due = waiting.values().stream()
-                .filter(each -> each.dueAt <= now.uptime()).sorted(Comparator.comparingLong(each -> each.dueAt)).limit(PAGE)
+                .filter(each -> each.dueAt <= now.uptime())
+                .sorted(Comparator.comparingLong(each -> each.dueAt))
+                .limit(PAGE)
                 .toList();
         var remover = new Remover(store, now.millis(), host::isAbandoned);
         return Futures.atOnce(
                         due,
                         Remover.PARALLEL,
-                        each -> removalOf(each.held).thenCompose(remover::jobOf).thenAccept(each::begin).exceptionally(failure -> {
- each.postpone(Failures.cause(failure), RemovalJob.UNMARKED, now);
- return null;
- }))
+                        each -> removalOf(each.held)
+                                .thenCompose(remover::jobOf)
+                                .thenAccept(each::begin)
+                                .exceptionally(failure -> {
+                                    each.postpone(Failures.cause(failure), RemovalJob.UNMARKED, now);
+                                    return null;
+                                }))
                 .thenApply(done -> due.stream().filter(each -> each.job != null).toList())
- .thenCompose(prepared -> remover.run(prepared.stream().map(Waiting::job).toList()).thenRun(() -> prepared.forEach(each -> end(each, now))));
+                .thenCompose(prepared -> remover.run(
+                                prepared.stream().map(Waiting::job).toList())
+                        .thenRun(() -> prepared.forEach(each -> end(each, now))));
     }
 
     /** Earlier releases have also held other events of an entity that has one of these. Its last event knows which. */

@@ -1,13 +1,13 @@
 package dev.parvi.core.removal;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.parvi.entity.MessageBytes;
-import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.OwnEvents;
+import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.StepResult;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +58,11 @@ record Removal(
     private static boolean mayBeOfReplier(OutcomeRecord answer, EntityType<?, ?> type) {
         var method = type.method(answer.getMethod());
         try {
-            return method != null && MessageBytes.parse(method.reply(), answer.getReply()).getUnknownFields().asMap().isEmpty();
+            return method != null
+                    && MessageBytes.parse(method.reply(), answer.getReply())
+                            .getUnknownFields()
+                            .asMap()
+                            .isEmpty();
         } catch (InvalidProtocolBufferException ofAnotherType) {
             return false;
         }

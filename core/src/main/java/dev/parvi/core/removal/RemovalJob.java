@@ -1,6 +1,5 @@
 package dev.parvi.core.removal;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,7 @@ final class RemovalJob {
             Function<List<Logs.Entry>, CompletableFuture<Boolean>> onPage) {
         var first = known.getOrDefault(log.log(), List.of());
         var isFirst = new AtomicBoolean(first.isEmpty());
- var wanted = first.stream().filter(entry -> entry.revision() <= to).toList();
+        var wanted = first.stream().filter(entry -> entry.revision() <= to).toList();
         var next =
                 (first.isEmpty() ? log.removed() : first.get(first.size() - 1).revision()) + 1;
         return (wanted.isEmpty() ? CompletableFuture.completedFuture(true) : onPage.apply(wanted))

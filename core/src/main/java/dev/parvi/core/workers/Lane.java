@@ -1,12 +1,12 @@
 package dev.parvi.core.workers;
 
-import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.delivery.Delivery;
 import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.Retry;
 import dev.parvi.protobuf.HeldEntity;
 import java.time.Duration;

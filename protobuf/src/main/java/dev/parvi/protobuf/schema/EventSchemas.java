@@ -1,7 +1,5 @@
 package dev.parvi.protobuf.schema;
 
-import java.util.HashSet;
-import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -16,11 +14,13 @@ import dev.parvi.protobuf.SchemaField;
 import dev.parvi.protobuf.SchemaType;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Describes the stored messages of an entity type as this release declares them. Stores have digests of the results, so they must not change. */
 public final class EventSchemas {
@@ -56,13 +56,16 @@ public final class EventSchemas {
                 nameOfState(entityType),
                 state,
                 FormerState.of(state).map(FormerState::lost).orElse(Map.of()));
-        return schema.toBuilder().addAllReserved(reservedIn(state, new HashSet<>()).toList()).build();
+        return schema.toBuilder()
+                .addAllReserved(reservedIn(state, new HashSet<>()).toList())
+                .build();
     }
 
     private static Stream<Integer> reservedIn(Descriptor message, Set<Descriptor> seen) {
         if (!seen.add(message)) return Stream.empty();
         return Stream.concat(
-                message.toProto().getReservedRangeList().stream().flatMap(range -> Stream.of(range.getStart(), range.getEnd())),
+                message.toProto().getReservedRangeList().stream()
+                        .flatMap(range -> Stream.of(range.getStart(), range.getEnd())),
                 message.getFields().stream()
                         .filter(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
                         .flatMap(field -> reservedIn(field.getMessageType(), seen)));

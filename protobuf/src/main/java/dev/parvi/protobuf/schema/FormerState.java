@@ -1,6 +1,5 @@
 package dev.parvi.protobuf.schema;
 
-import java.util.TreeSet;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.parvi.protobuf.OptionsProto;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The option {@code former_state}: a message with the fields that a state has lost, and that the entity converts. It repeats the fields that lead to
@@ -45,7 +45,12 @@ public record FormerState(Descriptor message, Map<Descriptor, Set<FieldDescripto
         return field != null && (parts.length == 1 || isMessage(field) && has(field.getMessageType(), parts[1]));
     }
 
-    private void match(String path, Descriptor now, Descriptor former, Set<List<Descriptor>> matched, List<FieldDescriptor> omitted) {
+    private void match(
+            String path,
+            Descriptor now,
+            Descriptor former,
+            Set<List<Descriptor>> matched,
+            List<FieldDescriptor> omitted) {
         if (!matched.add(List.of(now, former))) return;
         for (var field : former.getFields()) {
             var same = now.findFieldByNumber(field.getNumber());
@@ -53,9 +58,10 @@ public record FormerState(Descriptor message, Map<Descriptor, Set<FieldDescripto
                 throw new IllegalArgumentException(now.getFullName() + " must reserve the number " + field.getNumber()
                         + " of " + field.getFullName());
             if (same == null) {
- lost.computeIfAbsent(now, first -> new LinkedHashSet<>()).add(field);
- paths.add(path + field.getNumber());
- } else if (isMessage(same) && isMessage(field)) match(path + field.getNumber() + ".", same.getMessageType(), field.getMessageType(), matched, omitted);
+                lost.computeIfAbsent(now, first -> new LinkedHashSet<>()).add(field);
+                paths.add(path + field.getNumber());
+            } else if (isMessage(same) && isMessage(field))
+                match(path + field.getNumber() + ".", same.getMessageType(), field.getMessageType(), matched, omitted);
         }
         for (var field : now.getFields()) {
             var mirror = former.findFieldByNumber(field.getNumber());

@@ -91,8 +91,13 @@ public final class SchemaComparison {
         var revived = stored.toBuilder();
         for (var type : revived.getTypesBuilderList())
             for (var field : type.getFieldsBuilderList())
-                if (field.getRemoved() && !field.getConverted() && declaredTypes.getOrDefault(type.getName(), SchemaType.getDefaultInstance())
-                        .getFieldsList().stream().anyMatch(now -> now.getNumber() == field.getNumber() && !now.getRemoved())) {
+                if (field.getRemoved()
+                        && !field.getConverted()
+                        && declaredTypes
+                                .getOrDefault(type.getName(), SchemaType.getDefaultInstance())
+                                .getFieldsList()
+                                .stream()
+                                .anyMatch(now -> now.getNumber() == field.getNumber() && !now.getRemoved())) {
                     field.clearRemoved();
                     revived.clearReleases().addReleases(EventSchemas.digest(declared));
                 }

@@ -1,18 +1,18 @@
 package dev.parvi.runtime.consumers;
-import org.slf4j.LoggerFactory;
-import java.util.Set;
-import org.slf4j.Logger;
 
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the consumers that no member of the cluster has had for a while, as after the rollback of the release that added them. Thread-safe. */
 final class AbsentConsumers {
     private static final Logger LOG = LoggerFactory.getLogger(AbsentConsumers.class);
 
- /** Longer than the restart of a node. */
+    /** Longer than the restart of a node. */
     private static final Duration ABSENCE_MIN = Duration.ofMinutes(1);
 
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
@@ -20,7 +20,7 @@ final class AbsentConsumers {
     private volatile long lookedNanos;
 
     AbsentConsumers(long nowNanos) {
-        
+
         this.lookedNanos = nowNanos;
     }
 

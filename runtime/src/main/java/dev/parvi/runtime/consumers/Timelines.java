@@ -212,7 +212,9 @@ public final class Timelines {
         copy.ifPresent(outcome -> entry.setName(outcome.getMethod())
                 .setDetail(outcome.getRejection().getCode()));
         if (copy.isPresent()
-                || entry.getKind() == Kind.UNANSWERED && HandledMarks.isMarked(store, origin.event().orElseThrow()).join()) entry.setKind(Kind.REMOVED);
+                || entry.getKind() == Kind.UNANSWERED
+                        && HandledMarks.isMarked(store, origin.event().orElseThrow())
+                                .join()) entry.setKind(Kind.REMOVED);
     }
 
     /** The message of a rejection may contain private data. A purge keeps outcomes without their origins. */

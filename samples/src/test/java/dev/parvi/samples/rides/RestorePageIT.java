@@ -1,6 +1,5 @@
 package dev.parvi.samples.rides;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.entity.EventContext;
@@ -15,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -185,8 +185,8 @@ final class RestorePageIT {
         @Override
         protected void startedFromState(EventContext context) {
             var ride = context.state(RideState.class);
-            if (Set.of(RideStatus.RIDE_STATUS_PAID, RideStatus.RIDE_STATUS_UNPAID, RideStatus.RIDE_STATUS_UNSERVED).contains(ride.getStatus()))
- closed(Closed.getDefaultInstance(), context);
+            if (Set.of(RideStatus.RIDE_STATUS_PAID, RideStatus.RIDE_STATUS_UNPAID, RideStatus.RIDE_STATUS_UNSERVED)
+                    .contains(ride.getStatus())) closed(Closed.getDefaultInstance(), context);
         }
 
         private synchronized void execute(String sql) {

@@ -1,8 +1,5 @@
 package dev.parvi.testkit.simulation;
 
-import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.NotServing;
-import dev.parvi.entity.Rejection;
 import com.google.protobuf.Message;
 import dev.parvi.core.delivery.Activity;
 import dev.parvi.core.delivery.DeliveryContext;
@@ -20,7 +17,10 @@ import dev.parvi.core.timers.Schedule;
 import dev.parvi.core.workers.Worker;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.HeldEntity;

@@ -116,7 +116,9 @@ final class RepeatedDeletions {
                         .filter(each -> now.state().equals(each.before()))
                         .reduce((earlier, later) -> later)
                         .orElseThrow(() -> new Withheld(difference(now.state(), deletions.get(0))));
-        var event = chosen.event().event().toBuilder().setPrincipal(chosen.principal()).build();
+        var event = chosen.event().event().toBuilder()
+                .setPrincipal(chosen.principal())
+                .build();
         var method = code.type().method(event.getMethod());
         if (method == null) throw new Withheld("its type no longer has " + event.getMethod());
         var request = RequestSearch.find(code.type(), entity, List.of(event))
@@ -130,7 +132,8 @@ final class RepeatedDeletions {
                 false,
                 now.revision(),
                 Instant.MAX,
-                event.getPrincipal(), "");
+                event.getPrincipal(),
+                "");
         return new Planned(command, chosen, chosen.equals(last));
     }
 
