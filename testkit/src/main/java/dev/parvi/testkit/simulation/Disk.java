@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ final class Disk extends InMemoryStore {
     private final Map<String, Log> logs = new LinkedHashMap<>();
 
     /** What a replica gets, in order. */
-    private final List<Consumer<Disk>> writes = new ArrayList<>();
+    private final List<Function<Disk, ?>> writes = new ArrayList<>();
 
     private Roster roster = Roster.NONE;
 
@@ -43,13 +42,15 @@ final class Disk extends InMemoryStore {
 
     /** Changes this store, and later its replica. */
     <T> T write(Function<Disk, T> change) {
-        writes.add(change::apply);
+        writes.add(change);
         return change.apply(this);
     }
 
     /** Gives an empty store all writes so far. */
     void replicateTo(Disk replica) {
-        writes.forEach(write -> write.accept(replica));
+        for (var write : writes) {
+            var unused = write.apply(replica);
+        }
     }
 
     /** Takes the removed events and the times from the store that this one is a copy of. Returns an event that differs, or null. */

@@ -60,7 +60,10 @@ final class StoreConnection {
             node.after(
                     network.awaited(1 + loop.below(1_000)),
                     () -> result.completeExceptionally(new Network.Fault("the store did not answer")));
-            if (loop.chance(75)) loop.after(network.longDelay(), operation::get);
+            if (loop.chance(75))
+                loop.after(network.longDelay(), () -> {
+                    var unused = operation.get();
+                });
         } else {
             loop.after(network.delay(), () -> {
                 var unused = operation
