@@ -13,7 +13,9 @@ import japicmp.cmp.JarArchiveComparatorOptions.OverrideCompatibilityChange;
 import japicmp.config.Options;
 import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
+import japicmp.model.JApiImplementedInterface;
 import japicmp.model.JApiMethod;
 import japicmp.model.JApiSemanticVersionLevel;
 import japicmp.output.stdout.StdoutOutputGenerator;
@@ -67,6 +69,9 @@ class PublicApiTest {
     /** Classes in offered packages that are public only for other packages of Parvi. No offered signature has them. */
     private static final List<String> INTERNAL =
             List.of("entity.InnerQueries", "entity.KeyTimes", "entity.OutcomeRecords", "entity.OwnEvents");
+
+    /** An internal interface without methods, which an offered exception had. */
+    private static final String MOVED_MARKER = "dev.parvi.entity.outcomes.Logs$Damaged";
 
     private static final Predicate<String> IS_OFFERED =
             anyOf(OFFERED).and(anyOf(INTERNAL).negate());
@@ -143,6 +148,7 @@ class PublicApiTest {
         options.setOutputOnlyModifications(true);
         // Applications provide Spring, so it is not on this class path.
         options.addIgnoreMissingClassRegularExpression("org\\.springframework\\..*");
+        options.addIgnoreMissingClassRegularExpression(Pattern.quote(MOVED_MARKER));
         var comparison = JarArchiveComparatorOptions.of(options);
         // Existing implementations override the new default.
         comparison.addOverrideCompatibilityChange(new OverrideCompatibilityChange(
@@ -151,7 +157,25 @@ class PublicApiTest {
                 .compare(new JApiCmpArchive(before.toFile(), "before"), new JApiCmpArchive(after.toFile(), "after")));
         classes.removeIf(type -> type.isSourceCompatible() && type.isBinaryCompatible());
         classes.removeIf(PublicApiTest::onlyAddsElementsWithDefaults);
+        classes.removeIf(PublicApiTest::onlyLosesMarker);
         return classes.isEmpty() ? "" : new StdoutOutputGenerator(options, classes).generate();
+    }
+
+    private static boolean onlyLosesMarker(JApiClass type) {
+        var broken = Stream.of(
+                        List.of(type.getSuperclass()),
+                        type.getInterfaces(),
+                        type.getConstructors(),
+                        type.getMethods(),
+                        type.getFields())
+                .<JApiCompatibility>flatMap(List::stream)
+                .filter(part -> !part.isSourceCompatible() || !part.isBinaryCompatible())
+                .toList();
+        return type.getCompatibilityChanges().stream()
+                        .allMatch(change -> change.isSourceCompatible() && change.isBinaryCompatible())
+                && broken.size() == 1
+                && broken.get(0) instanceof JApiImplementedInterface lost
+                && lost.getFullyQualifiedName().equals(MOVED_MARKER);
     }
 
     /** japicmp takes a new element of an annotation for an abstract method, although existing uses get its default. */

@@ -9,6 +9,7 @@ import dev.parvi.testkit.cluster.StoreServer;
 import dev.parvi.testkit.cluster.TestCluster;
 import dev.parvi.testkit.cluster.TestStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,6 +129,18 @@ final class Site implements AutoCloseable {
                     .isTrue();
             assertThat(process.exitValue()).as(output()).isEqualTo(code);
             return output();
+        }
+
+        /** @param signal {@code STOP} or {@code CONT} */
+        void signal(String signal) {
+            try {
+                new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())
+                        .start()
+                        .onExit()
+                        .join();
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
         }
 
         void kill() {

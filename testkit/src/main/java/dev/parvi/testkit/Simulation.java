@@ -179,7 +179,8 @@ public final class Simulation {
     }
 
     private List<EventConsumer<?>> release(List<EventConsumer<?>> own) {
-        var release = Stream.concat(own.stream(), readModels.stream()).toList();
+        var release = Stream.concat(own.stream(), readModels.stream().filter(model -> !own.contains(model)))
+                .toList();
         var names = new HashSet<String>();
         for (var consumer : release) {
             entity(consumer.type());

@@ -8,6 +8,8 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
+import dev.parvi.testkit.purses.PurseClient;
+import dev.parvi.testkit.purses.Purses;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +58,19 @@ final class InMemoryEntitiesTest {
         assertThat(failure(CounterClient.of(InMemoryEntities.of(CLOCK)).add("a", add(1))))
                 .isInstanceOf(NotServing.class)
                 .hasMessage("no entity serves the type counter");
+    }
+
+    @Test
+    void a_consumer_does_not_take_a_missing_entity_type_for_a_rejection() {
+        var entities = InMemoryEntities.of(CLOCK, new Counter()).with(new CounterConsumer() {
+            @Override
+            protected void added(Added event, EventContext context) {
+                context.await(PurseClient.of(context).scrub("a", Purses.NOTHING).handle((reply, rejection) -> null));
+            }
+        });
+
+        assertThatThrownBy(() -> CounterClient.of(entities).add("a", add(1)).join())
+                .hasMessageContaining("no entity serves the type purse");
     }
 
     @Test

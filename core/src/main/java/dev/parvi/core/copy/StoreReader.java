@@ -119,10 +119,11 @@ public final class StoreReader implements AutoCloseable {
      * Writes everything up to a cut, and returns it. Throws {@link LostCursor} if the store is not the one that was read so far.
      *
      * <p>A removal may take events that a position of this round still counts as unhandled. The claim prevents that. If it was lost, the round is
-     * repeated with later positions. So is a slow one, because nodes of earlier releases ignore claims and only delay their purges.
+     * repeated with later positions. So is a slow one while the rounds get shorter, because nodes of earlier releases ignore claims and only delay their purges.
      */
     public ExportCut cut() {
         var before = catalog;
+        var earlierNanos = Long.MAX_VALUE;
         for (var rounds = 1; ; rounds++) {
             round = claim.begin();
             var begunNanos = clock.nanos();
@@ -132,10 +133,13 @@ public final class StoreReader implements AutoCloseable {
             StoreRetries.get(store::awaitFeed);
             readFeed();
             cut.setLatestMillis(clock.millis());
-            var isQuick = clock.nanos() - begunNanos < DeliveryStore.FEED_DELAY_MAX.toNanos();
+            var nanos = clock.nanos() - begunNanos;
+            var isQuick = nanos < DeliveryStore.FEED_DELAY_MAX.toNanos();
             progress.writeBacklogs();
             var isSafe = claim.wasHeld(round) || round.since() == 0 && isQuick;
-            if (!(isSafe && isQuick) && rounds < ROUNDS_MAX) continue;
+            var catchesUp = nanos < earlierNanos / 2;
+            earlierNanos = nanos;
+            if ((!isSafe || !isQuick && catchesUp) && rounds < ROUNDS_MAX) continue;
             if (!isSafe)
                 throw new TransferFailure(
                         round.since() == 0

@@ -10,6 +10,7 @@ import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
@@ -227,7 +228,12 @@ public final class Purger implements WorkerLoop {
                 .sorted(Comparator.comparingLong(each -> each.dueAt))
                 .limit(PAGE)
                 .toList();
-        var remover = new Remover(store, now.millis(), host::isAbandoned);
+        var mayBeAbandoned = new AtomicBoolean();
+        var remover = new Remover(store, now.millis(), consumer -> {
+            var isAbandoned = host.isAbandoned(consumer);
+            if (!isAbandoned && !host.consumers().contains(consumer)) mayBeAbandoned.set(true);
+            return isAbandoned;
+        });
         return Futures.atOnce(
                         due,
                         Remover.PARALLEL,
@@ -235,13 +241,13 @@ public final class Purger implements WorkerLoop {
                                 .thenCompose(remover::jobOf)
                                 .thenAccept(each::begin)
                                 .exceptionally(failure -> {
-                                    each.postpone(Failures.cause(failure), RemovalJob.UNMARKED, now);
+                                    each.postpone(Failures.cause(failure), RemovalJob.UNMARKED, false, now);
                                     return null;
                                 }))
                 .thenApply(done -> due.stream().filter(each -> each.job != null).toList())
                 .thenCompose(prepared -> remover.run(
                                 prepared.stream().map(Waiting::job).toList())
-                        .thenRun(() -> prepared.forEach(each -> end(each, now))));
+                        .thenRun(() -> prepared.forEach(each -> end(each, mayBeAbandoned.get(), now))));
     }
 
     /** Earlier releases have also held other events of an entity that has one of these. Its last event knows which. */
@@ -261,11 +267,14 @@ public final class Purger implements WorkerLoop {
                         held.getForced()));
     }
 
-    private void end(Waiting each, Tick now) {
+    /** @param mayBeAbandoned whether this node lacks a consumer that still counts */
+    private void end(Waiting each, boolean mayBeAbandoned, Tick now) {
         var job = each.job();
         var held = each.held;
-        if (job.failure != null) each.postpone(job.failure, RemovalJob.UNMARKED, now);
-        else if (!job.copy.isEmpty()) each.postpone(job.removal.waitsFor("the next cut of " + job.copy), job.mark, now);
+        if (job.failure != null)
+            each.postpone(job.failure, RemovalJob.UNMARKED, mayBeAbandoned && job.failure instanceof Withheld, now);
+        else if (!job.copy.isEmpty())
+            each.postpone(job.removal.waitsFor("the next cut of " + job.copy), job.mark, true, now);
         else {
             host.observer().onHandled();
             waiting.remove(held.getEntity());
@@ -299,6 +308,7 @@ public final class Purger implements WorkerLoop {
 
         Waiting(HeldEntity.Builder held, Tick now) {
             this.held = held;
+            this.markedAt = now.uptime();
             this.dueAt = held.getForced() ? now.uptime() : now.after(DELAY);
         }
 
@@ -311,11 +321,11 @@ public final class Purger implements WorkerLoop {
             return Objects.requireNonNull(job);
         }
 
-        /** The usual wait for a copy is no failed attempt. */
-        void postpone(Throwable reason, long since, Tick now) {
+        /** @param isExpected whether a short wait is no failed attempt, as for the cut of a copy */
+        void postpone(Throwable reason, long since, boolean isExpected, Tick now) {
             if (since != mark) markedAt = now.uptime();
             mark = since;
-            var isUsual = mark != RemovalJob.UNMARKED && now.uptime() - markedAt < Copies.LAG_USUAL.toMillis();
+            var isUsual = isExpected && now.uptime() - markedAt < Copies.LAG_USUAL.toMillis();
             if (!isUsual) held.setAttempts(held.getAttempts() + 1);
             var pause =
                     isUsual ? PAUSE_MIN.multipliedBy(2) : RetryPolicy.pause(held.getAttempts(), PAUSE_MIN, PAUSE_MAX);

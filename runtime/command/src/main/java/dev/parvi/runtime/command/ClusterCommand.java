@@ -60,7 +60,7 @@ final class ClusterCommand implements Callable<Integer> {
         var settings = NodeSettings.from(options.layers().effective());
         if (nodes < 1 || nodes > 32)
             throw StartFailure.usage("--nodes must be between 1 and 32, but is " + nodes + ".");
-        if (nodes > 1 && String.valueOf(options.store.store).startsWith("memory:")) {
+        if (nodes > 1 && String.valueOf(options.store.store()).startsWith("memory:")) {
             throw StartFailure.usage(
                     "--store memory: cannot be shared by several nodes: each would have its own entities.");
         }
@@ -68,7 +68,7 @@ final class ClusterCommand implements Callable<Integer> {
                 .close();
         requireFreePorts(settings);
         // Migrated once before the nodes start, because they cannot create the same tables concurrently.
-        if (options.autoMigrate) StoreOptions.migrate(options.layers().effective());
+        if (options.autoMigrate()) StoreOptions.migrate(options.layers().effective());
         var directory = MemberDirectory.in(settings.data());
 
         Runtime.getRuntime().addShutdownHook(new Thread(this::stopAllAndHalt, "parvi-stop"));
@@ -110,21 +110,21 @@ final class ClusterCommand implements Callable<Integer> {
 
     private List<String> arguments(int number, Path data) {
         var arguments = new ArrayList<>(List.of("run", "--stop-with-parent", "--data", data.toString()));
-        arguments.addAll(List.of("--port", Integer.toString(port(options.port, PORT, number))));
-        arguments.addAll(
-                List.of("--management-port", Integer.toString(port(options.managementPort, MANAGEMENT_PORT, number))));
+        arguments.addAll(List.of("--port", Integer.toString(port(options.port(), PORT, number))));
+        arguments.addAll(List.of(
+                "--management-port", Integer.toString(port(options.managementPort(), MANAGEMENT_PORT, number))));
         arguments.addAll(List.of("--set", "parvi.node.name=node-" + number));
         arguments.addAll(options.sharedArguments());
         return arguments;
     }
 
     private void requireFreePorts(NodeSettings settings) {
-        var host = options.host == null ? settings.managementHost() : options.host;
+        var host = options.host() == null ? settings.managementHost() : options.host();
         for (int number = 1; number <= nodes; number++) {
-            Ports.requireFree(host, port(options.port, PORT, number), "parvi.http");
+            Ports.requireFree(host, port(options.port(), PORT, number), "parvi.http");
             Ports.requireFree(
                     settings.managementHost(),
-                    port(options.managementPort, MANAGEMENT_PORT, number),
+                    port(options.managementPort(), MANAGEMENT_PORT, number),
                     "parvi.node.management");
         }
     }

@@ -13,22 +13,25 @@ import picocli.CommandLine.Option;
 /** The options of commands that use a node's settings. Each option is a short form of a key. */
 public final class NodeOptions {
     @Mixin
-    public StoreOptions store = new StoreOptions();
+    public final StoreOptions store = new StoreOptions();
 
     @Option(names = "--port", paramLabel = "P", description = "Port for clients; 0 for a free one.")
-    public @Nullable Integer port;
+    @Nullable
+    Integer port;
 
     @Option(
             names = "--management-port",
             paramLabel = "M",
             description = "Port for health, status and drain; 0 for a free one.")
-    public @Nullable Integer managementPort;
+    @Nullable
+    Integer managementPort;
 
     @Option(names = "--host", paramLabel = "H", description = "Address for clients. Default: loopback.")
-    public @Nullable String host;
+    @Nullable
+    String host;
 
     @Option(names = "--auto-migrate", description = "Create or migrate the tables of the store first. For development.")
-    public boolean autoMigrate;
+    boolean autoMigrate;
 
     @Mixin
     private EntityOptions entities = new EntityOptions();
@@ -71,5 +74,21 @@ public final class NodeOptions {
 
     private static void add(List<String> arguments, String option, @Nullable Object value) {
         Optional.ofNullable(value).ifPresent(present -> arguments.addAll(List.of(option, present.toString())));
+    }
+
+    public @Nullable Integer port() {
+        return port;
+    }
+
+    public @Nullable Integer managementPort() {
+        return managementPort;
+    }
+
+    public @Nullable String host() {
+        return host;
+    }
+
+    public boolean autoMigrate() {
+        return autoMigrate;
     }
 }

@@ -31,10 +31,11 @@ public final class StoreOptions {
     Path data;
 
     @Option(names = "--store", paramLabel = "URL", description = "URL of the store. Default: sqlite:<data>/parvi.db")
-    public @Nullable String store;
+    @Nullable
+    String store;
 
     @Mixin
-    public SettingsOptions more = new SettingsOptions();
+    public final SettingsOptions more = new SettingsOptions();
 
     /** Returns the settings from these options, the environment and the files. */
     public Config config() {
@@ -103,5 +104,9 @@ public final class StoreOptions {
         } catch (IllegalArgumentException wrong) {
             throw StartFailure.usage(NodeSettings.sentence(wrong.getMessage()));
         }
+    }
+
+    public @Nullable String store() {
+        return store;
     }
 }
