@@ -37,6 +37,7 @@
         <property><name>!maven.test.skip</name></property>
       </activation>
       <dependencies>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-servers</artifactId><scope>test</scope></dependency>
       </dependencies>

@@ -35,6 +35,7 @@
       </activation>
       <dependencies>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-servers</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>

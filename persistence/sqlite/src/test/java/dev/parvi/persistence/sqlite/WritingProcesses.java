@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreClient;
+import dev.parvi.persistence.sql.SqlStore;
 import dev.parvi.tasks.BackgroundTask;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -123,6 +124,7 @@ final class WritingProcesses {
         return Stream.of(
                         WritingProcess.class,
                         EventStore.class,
+                        SqlStore.class,
                         SqliteProvider.class,
                         NotServing.class,
                         BackgroundTask.class,
