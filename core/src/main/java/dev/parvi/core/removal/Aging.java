@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What time does to the logs of a type with retention: old entries go, and idle entities store their state or expire. */
 public final class Aging {
-    /** A pass takes about an eighth of a log. */
-    private static final int PREFETCHED_SHARE = 4;
+    /** A pass takes about an eighth of a log, and reads on to the first event that is not old. */
+    private static final int PREFETCHED_SHARE = 2;
 
     private static final int PREFETCHED_MIN = 8;
-    private static final int PREFETCHED_MAX = 32;
+    private static final int PREFETCHED_MAX = 48;
 
     private final RetentionPass.Setting setting;
     private final DeliveryStore store;

@@ -3,8 +3,8 @@ package dev.parvi.persistence.postgres;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.sql.SqlReads;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ final class PostgresReads extends SqlReads {
                     if (n == ended) continue;
                     var log = ranges.get(n).log();
                     try {
-                        found.get(n).add(event(rows, log, log.getBytes(StandardCharsets.UTF_8), rows.getLong(5)));
+                        found.get(n).add(event(rows, log, RecordChecksum.entityBytes(log), rows.getLong(5)));
                     } catch (DamagedRecord largeOrDamaged) {
                         ended = n;
                     }

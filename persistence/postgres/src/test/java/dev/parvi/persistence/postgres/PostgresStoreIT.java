@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventLog.AppendResult;
@@ -50,6 +51,15 @@ final class PostgresStoreIT extends SqlStoreConformance {
 
         var overtaken = store.replay("a", 1, 10, 10, event -> get(store.deleteTo("a", 7)));
         assertThat(failureOf(overtaken)).isInstanceOf(NotServing.class);
+    }
+
+    @Test
+    void a_prefetch_reads_small_events() {
+        client.append("a", 0, "w", "one", "two", "x".repeat(5_000), "four");
+        assertThat(get(store.prefetch(List.of(new DeliveryStore.Range("a", 1, 9))))
+                        .get(0))
+                .extracting(EventStore.StoredEvent::revision)
+                .containsExactly(1L, 2L);
     }
 
     @Test
