@@ -58,15 +58,14 @@ class HeldRemovalsIT {
     @Test
     void a_reset_consumer_that_cannot_start_from_the_state_is_held() throws Exception {
         var arguments = new ArrayList<>(Pockets.arguments(folder));
-        arguments.add("--set=parvi.node.shortened-keep=[\"profile=2s\"]");
+        arguments.add("--set=parvi.node.shortened-keep=[\"pocket=1s\"]");
         var node = site.startNodes(1, arguments).node("A");
-        post(node.url() + "/profile/p/add", "{\"amount\":1}");
-        awaitText(node.url() + "/profile/p/events", "earlierRemoved");
+        post(node.url() + "/pocket/p/add", "{\"amount\":1}");
+        awaitText(node.url() + "/pocket/p/events", "earlierRemoved");
         assertThat(get(node.managementUrl() + "/consumers")).doesNotContain("startedFromState");
 
         var log = folder.resolve("reset.log");
-        Release.current()
-                .run(log, List.of("consumers", "profiling", "--reset", "first", "--node", node.managementUrl()));
+        Release.current().run(log, List.of("consumers", "summing", "--reset", "first", "--node", node.managementUrl()));
         awaitText(node.managementUrl() + "/consumers", "override startedFromState");
     }
 

@@ -104,7 +104,10 @@ class RemovedKeysIT {
                     .hasSize(1);
 
             var node = start(site);
-            Bank.eventually().until(() -> logs.read(POCKET, 1, KEYS, 1).join().isEmpty());
+            // A store marks all events as removed at once, and then deletes them from the start.
+            Bank.eventually()
+                    .until(() -> logs.read(POCKET, 1, KEYS, 1).join().isEmpty()
+                            && logs.find(POCKET, "key-" + KEYS, KEYS).join().isEmpty());
             assertThat(logs.head(DIGESTS).join()).as("one digest for each key").isEqualTo(KEYS);
             requireRefused(node);
             return node;
