@@ -35,7 +35,7 @@ final class DispatchSimulationTest {
                     RideClient.of(client).anonymize(RIDE, AnonymizeRequest.getDefaultInstance());
                 })
                 .invariant(world -> {
-                    var ride = world.states(Ride.TYPE).get(RIDE);
+                    var ride = world.states(Ride.TYPE).getOrDefault(RIDE, RideState.getDefaultInstance());
                     if (ride.getStatus() == RideStatus.RIDE_STATUS_PAID)
                         assertThat(provider.executed()).hasSize(1);
                     assertThat(world.stores(RIDER))
