@@ -122,6 +122,10 @@ final class RestoredRidesIT {
             }
             journeys.forEach(journey -> journey.awaitPaid(node));
             TestNode.send("DELETE", node.url() + "/playback/ann", "");
+            // The purge follows a cut of the backup. Until then, the old store has an event that no restored one keeps.
+            Operator.until(() -> !TestNode.send("GET", node.url() + "/playback/events", "")
+                    .body()
+                    .contains("positionSeconds"));
             Operator.awaitConsumers(node);
             Operator.awaitCut(node);
             node.kill();
