@@ -99,8 +99,9 @@ final class MeasuredNode implements AutoCloseable {
         do {
             var part = TypeStorage.newBuilder();
             var path = "/retention/" + type + "?cursor=" + URLEncoder.encode(size.getNext(), StandardCharsets.UTF_8);
-            JsonFormat.parser()
-                    .merge(TestNode.send("GET", node.managementUrl() + path, "").body(), part);
+            var answer = TestNode.send("GET", node.managementUrl() + path, "");
+            if (answer.statusCode() != 200) throw new IOException(path + " has failed: " + answer.body());
+            JsonFormat.parser().merge(answer.body(), part);
             size.setEvents(size.getEvents() + part.getEvents())
                     .setBytes(size.getBytes() + part.getBytes())
                     .setNext(part.getNext());

@@ -50,8 +50,7 @@ final class InMemoryDelivery implements DeliveryClient {
     /** Returns the context of the handled event. Throws the exception of the consumer's method, or a {@link CompletionException} with that of an awaited stage. */
     DeliveryContext run() {
         var context = new DeliveryContext(consumer, stored, this, EntityIds.BYTES_MAX);
-        // A test may start any consumer from a state.
-        context.force();
+
         try {
             context.deliver();
         } catch (Exception failure) {

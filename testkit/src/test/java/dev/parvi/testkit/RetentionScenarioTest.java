@@ -4,6 +4,7 @@ import static dev.parvi.testkit.purses.Purses.NOTHING;
 import static dev.parvi.testkit.purses.Purses.booking;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.KeyTimes;
@@ -20,6 +21,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the testkit moves time over retention, expiry and erasure. A purse keeps events for 2 s, and expires after 20 s. */
@@ -152,6 +154,22 @@ final class RetentionScenarioTest {
         scenario.whenStartedFrom(state(7, ""))
                 .thenSent(client -> PurseClient.of(client).book("mirror", booking("start", 7)));
         scenario.whenExpired().thenSent(client -> PurseClient.of(client).scrub("mirror", NOTHING));
+    }
+
+    @Test
+    void a_consumer_that_would_skip_removed_events_fails_as_on_a_node_also_behind_a_proxy() {
+        for (var consumer : List.of(new Unprepared(), new Unprepared$$Proxy()))
+            assertThatThrownBy(() -> ConsumerScenario.of(consumer, "a").whenStartedFrom(state(7, "")))
+                    .hasMessageContaining("override startedFromState");
+    }
+
+    private static class Unprepared extends PurseConsumer {}
+
+    /** Spring names its proxies in this way. */
+    @SuppressWarnings("checkstyle:TypeName")
+    private static final class Unprepared$$Proxy extends Unprepared {
+        @Override
+        protected void startedFromState(EventContext context) {}
     }
 
     private static PurseEvent booked(String reason, long amount) {

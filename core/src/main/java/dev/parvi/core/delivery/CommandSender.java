@@ -227,8 +227,4 @@ public final class CommandSender implements DeliveryClient {
         byReceiver.clear();
         if (!open.isEmpty()) run(() -> open.forEach(each -> each.completeExceptionally(failure)));
     }
-
-    CompletableFuture<Void> dropPurgedSteps() {
-        return steps.dropPurged();
-    }
 }

@@ -4,7 +4,6 @@ import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.util.Failures;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,7 @@ public final class Delivery {
     private final DeliveryContext context;
     private final Runnable interrupt;
     private final long endsAt;
-    private final CompletableFuture<Void> dropped;
+
     private volatile boolean hasReturned;
     private boolean isLate;
     private boolean isOver;
@@ -27,7 +26,7 @@ public final class Delivery {
         this.context = sender.context();
         this.endsAt = now.after(TIMEOUT);
         if (isForced) context.force();
-        this.dropped = host.watch(sender.dropPurgedSteps());
+
         host.watch(context.end());
         this.interrupt = sender.run(() -> {
             try {
@@ -49,13 +48,9 @@ public final class Delivery {
             // Commands that the consumer's code has sent before it failed still get their outcomes.
             if (failure == null) next = sender.advance(now);
             if (failure == null && hasEnded && sender.isIdle()) failure = Failures.of(context.end());
-            if (dropped.isDone()) dropped.join();
-            isOver = hasEnded
-                    && hasReturned
-                    && failure == null
-                    && dropped.isDone()
-                    && sender.isIdle()
-                    && sender.isRecorded();
+
+            isOver = hasEnded && hasReturned && failure == null && sender.isIdle() && sender.isRecorded();
+
         } catch (RuntimeException failed) {
             fail(Failures.cause(failed));
         }

@@ -1,11 +1,10 @@
 package dev.parvi.core.delivery;
 
 import dev.parvi.core.logs.DataKind;
-import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Withheld;
-import dev.parvi.entity.util.Futures;
 import dev.parvi.entity.util.ShownRevision;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.PlannedStep;
 import dev.parvi.protobuf.PlannedSteps;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,18 +71,22 @@ public final class StepLog {
         return revision.isEmpty() ? 0 : new ShownRevision(Long.parseLong(revision)).place();
     }
 
-    /** A forced purge does not wait for the deliveries of the events that it removes. What they have stored after it goes with the next event. */
-    CompletableFuture<Void> dropPurged() {
-        var event = context.stored();
-        if (!event.endsPast() || event.revision() == 1) return Futures.done();
-        var last = new AtomicLong();
-        return isStored(event.log(), event.revision() - 1)
-                .thenCompose(isWhole -> LogPages.scan(host.store(), log, 1, isWhole ? 0 : Long.MAX_VALUE, entry -> {
-                    if (placeOf(entry) < event.revision()) last.set(entry.revision());
-                    return last.get() == entry.revision();
-                }))
-                .thenCompose(
-                        read -> last.get() == 0 ? Futures.done() : host.store().erase(log, last.get()));
+    /**
+     * Returns an entry without steps for the first event that a purge leaves. It fences the deliveries of removed events that have read the log.
+     * A consumer that lacks these events starts from the state at this one, so the entry has that key.
+     */
+    public static EventRecord fenceBefore(Logs.Entry first) {
+        return entry(
+                PlannedSteps.getDefaultInstance(),
+                first.shownRevision() + OF_START,
+                first.event().getTimeMillis());
+    }
+
+    private static EventRecord entry(PlannedSteps steps, String key, long millis) {
+        return Logs.event(steps)
+                .setTimeMillis(millis)
+                .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey(key))
+                .build();
     }
 
     /** Sets the time of the entries that are added from now on. */
@@ -120,10 +122,10 @@ public final class StepLog {
                 .find(log, key(), stored)
                 .thenCompose(found -> context.isForced()
                         ? CompletableFuture.completedFuture(found)
-                        : isStored(log, 1)
-                                .thenCompose(isWhole -> isWhole
+                        : at(log, 1)
+                                .thenCompose(first -> !first.isEmpty() && placeOf(first.get(0)) <= event.revision()
                                         ? CompletableFuture.completedFuture(true)
-                                        : isStored(event.log(), event.revision()))
+                                        : at(event.log(), event.revision()).thenApply(read -> !read.isEmpty()))
                                 .thenApply(isKnown -> {
                                     if (!isKnown)
                                         throw new Withheld(
@@ -132,8 +134,8 @@ public final class StepLog {
                                 }));
     }
 
-    private CompletableFuture<Boolean> isStored(String name, long place) {
-        return host.store().read(name, place, place, 1).thenApply(read -> !read.isEmpty());
+    private CompletableFuture<List<Logs.Entry>> at(String name, long place) {
+        return host.store().read(name, place, place, 1);
     }
 
     private void onRead(long stored, List<Logs.Entry> found) {
@@ -206,10 +208,7 @@ public final class StepLog {
         }
         if (entry.getResultsCount() == added.size())
             entry.addAllSteps(steps.subList(0, Math.min(steps.size(), APPENDED_MAX)));
-        var event = Logs.event(entry.build())
-                .setTimeMillis(millis)
-                .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey(key()))
-                .build();
+        var event = entry(entry.build(), key(), millis);
         request = host.watch(host.store().append(log, head, List.of(event)).thenApply(isStored -> () -> {
             head = isStored ? head + 1 : -1;
             if (!isStored) return;

@@ -164,10 +164,21 @@ final class Remover {
                             .sum();
                     return store.head(log)
                             .thenCompose(head -> LogPages.scan(store, log, known + 1, head, entry -> {
-                                if (StepLog.placeOf(entry) < removal.place()) throw removal.interrupted();
-                                return true;
-                            }));
+                                        if (StepLog.placeOf(entry) < removal.place()) throw removal.interrupted();
+                                        return true;
+                                    })
+                                    .thenCompose(
+                                            read -> removal.isForced() ? fence(removal, log, head) : Futures.done()));
                 }));
+    }
+
+    /** A forced purge does not wait for the deliveries of the events that it removes, so they could still store steps. */
+    private CompletableFuture<Void> fence(Removal removal, String log, long head) {
+        return LogPages.first(store, removal.entity(), removal.place(), Long.MAX_VALUE)
+                .thenCompose(first -> store.append(log, head, List.of(StepLog.fenceBefore(first.orElseThrow()))))
+                .thenAccept(isStored -> {
+                    if (!isStored) throw removal.interrupted();
+                });
     }
 
     /** An abandoned consumer may return and send its timers, unless the tombstone makes it cancel them. */

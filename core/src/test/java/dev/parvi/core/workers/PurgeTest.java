@@ -23,6 +23,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
 import dev.parvi.entity.keys.WebhookKeys;
 import dev.parvi.persistence.DamagedRecord;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeEntry;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.RunningCopy;
@@ -258,6 +259,31 @@ class PurgeTest {
         assertThat(node.pass(60).total("b")).isZero();
         assertThat(node.held().get(0).getFailure())
                 .endsWith("after a command to ledger/a, whose reply was removed with that entity");
+    }
+
+    @Test
+    void a_step_that_reaches_the_store_after_a_forced_purge_is_refused() {
+        var late = new ArrayList<Object[]>();
+        node.faults.put(
+                "append",
+                arguments -> arguments[0].equals(".steps/steps/ledger/s") && late.isEmpty() && late.add(arguments)
+                        ? new CompletableFuture<>()
+                        : null);
+        node.reactions.put("s/1", context -> send(context, "a", "Add", 70));
+        node.add("s", 1).start().kill().ask(deletion("s", ""));
+        node.startPurger()
+                .pass(12)
+                .positions
+                .resolve(PURGER, "ledger/s", 2, Resolution.FORCE)
+                .join();
+        assertThat(node.pass(12).start().pass(12).held(PURGER)).isEmpty();
+
+        @SuppressWarnings("unchecked")
+        var entries = (List<EventRecord>) late.get(0)[2];
+        assertThat(node.store
+                        .append(".steps/steps/ledger/s", (Long) late.get(0)[1], entries)
+                        .join())
+                .isFalse();
     }
 
     @ParameterizedTest

@@ -2,12 +2,25 @@ package dev.parvi.runtime.consumers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Empty;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.logs.DataKind;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.HandledMarks;
 import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.EventContext;
 import dev.parvi.entity.Origin;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.PlannedStep;
+import dev.parvi.protobuf.PlannedSteps;
 import dev.parvi.protobuf.TimelineEntry;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -72,6 +85,54 @@ class TimelinesTest {
                 .map(TimelineEntry::getCauseEntity)
                 .containsExactly("order/purged");
         assertThat(timelines.of("order/purged", 7)).isEmpty();
+    }
+
+    @Test
+    void an_outcome_that_retention_has_removed_is_not_shown_as_missing() throws Exception {
+        var file = FileDescriptorProto.newBuilder()
+                .addService(ServiceDescriptorProto.newBuilder().setName("Transfer"));
+        var service = FileDescriptor.buildFrom(file.build(), new FileDescriptor[0])
+                .getServices()
+                .get(0);
+        var steps = new Steps(
+                EntityType.of("transfer", service, Empty.getDefaultInstance(), Empty.getDefaultInstance(), List.of()));
+        var origin = Origin.ofEvent(steps.name(), 1, "transfer/t");
+        append("transfer/t", 0, event(1, Origin.CLIENT));
+        var sent = PlannedSteps.newBuilder()
+                .addSteps(PlannedStep.newBuilder().setReceiver("account/a").setName(origin.name() + "/0/account/a"));
+        append(
+                DataKind.STEPS.logOf(steps.name(), "transfer/t"),
+                0,
+                Logs.event(sent.build())
+                        .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey("1"))
+                        .build());
+        var withSteps = new Timelines(List.of(steps), store, () -> 0);
+        assertThat(withSteps.of("transfer/t", 1).orElseThrow().getEntries(1).getKind())
+                .isEqualTo(TimelineEntry.Kind.UNANSWERED);
+
+        HandledMarks.mark(
+                        new StoreAdapter(store),
+                        (event, millis) -> Futures.done(),
+                        List.of(event(2, origin).getOutcome()))
+                .join();
+        assertThat(withSteps.of("transfer/t", 1).orElseThrow().getEntries(1).getKind())
+                .isEqualTo(TimelineEntry.Kind.REMOVED);
+    }
+
+    private static final class Steps extends EventConsumer<Empty> {
+        private final EntityType<Empty, Empty> type;
+
+        Steps(EntityType<Empty, Empty> type) {
+            this.type = type;
+        }
+
+        @Override
+        public EntityType<?, Empty> type() {
+            return type;
+        }
+
+        @Override
+        protected void accept(Empty event, EventContext context) {}
     }
 
     private void append(String entity, long head, EventRecord... events) {

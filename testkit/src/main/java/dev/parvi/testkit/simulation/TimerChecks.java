@@ -8,6 +8,7 @@ import dev.parvi.entity.EventConsumer;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,15 @@ final class TimerChecks {
     }
 
     void onAnswered(EntityCommand command) {
-        if (command.notBefore().isAfter(Instant.EPOCH)) answered.putIfAbsent(Checks.Key.of(command), loop.now());
+        if (!command.notBefore().isAfter(Instant.EPOCH)) return;
+        answered.putIfAbsent(Checks.Key.of(command), loop.now());
+        answered.putIfAbsent(byRequest(command), loop.now());
+    }
+
+    /** A timer without a name gets another number after its delivery if an earlier release has used that one. */
+    private static Checks.Key byRequest(EntityCommand command) {
+        return Checks.Key.of(command.withKey(
+                "of " + HexFormat.of().formatHex(command.request().toByteArray()), false));
     }
 
     /** Call it when all events are handled: only then is it known which of them cancel a timer. */
@@ -134,7 +143,7 @@ final class TimerChecks {
 
     /** A timer that recurs must have reached its last time before the horizon, unless its receiver is deleted. */
     private boolean isAnswered(Checks.Key key, Planned timer, long horizonMillis) {
-        if (timer.times == null) return answered.containsKey(key);
+        if (timer.times == null) return answered.containsKey(timer.name.startsWith("#") ? byRequest(timer.first) : key);
         var last = timer.times.latest(timer.first, Instant.ofEpochMilli(horizonMillis));
         return disk.isDeleted(key.receiver())
                 || answered.keySet().stream()

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import dev.parvi.core.copy.Export;
+import dev.parvi.core.copy.Import;
 import dev.parvi.core.copy.Progress;
 import dev.parvi.core.inspection.IndexBuild;
 import dev.parvi.core.inspection.Rehearsal;
@@ -85,6 +87,22 @@ class IndexBuildIT {
         assertThat(isComplete(with, "on_hand")).isFalse();
         assertThat(build(with, () -> true)).isTrue();
         assertThat(isComplete(with, "on_hand")).isTrue();
+        assertThat(list(with, "on_hand")).containsExactly("item/b", "item/a", "item/c");
+    }
+
+    @Test
+    void an_index_is_built_again_after_an_import() throws Exception {
+        StoredIndexes.declare(store, List.of(with));
+        build(with, () -> true);
+        var file = folder.resolve("items.parvi");
+        new Export(store, "", Progress.silent()).toFile(file);
+        store.close();
+        store = EventStore.open(StoreSettings.config("store = \"sqlite:" + folder.resolve("target.db") + "\""));
+        new Import(store, "", Progress.silent()).from(file);
+
+        assertThat(StoredIndexes.declare(store, List.of(with))).isTrue();
+        assertThat(isComplete(with, "on_hand")).isFalse();
+        assertThat(build(with, () -> true)).isTrue();
         assertThat(list(with, "on_hand")).containsExactly("item/b", "item/a", "item/c");
     }
 
