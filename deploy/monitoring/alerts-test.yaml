@@ -250,6 +250,42 @@ tests:
               summary: 'The consumer mails cannot handle events of 3 entities'
               description: 'The later events of these entities wait. Other entities are not affected.'
               runbook: docs/runbook.md#parviconsumerfails
+  - name: ParviProcessStepFails
+    interval: 1m
+    input_series:
+      - series: 'parvi_processes_step_failures_total{consumer="wire-process",instance="a"}'
+        values: '0+1x30'
+      - series: 'parvi_processes_step_failures_total{consumer="order-process",instance="a"}'
+        values: '0 3x29'
+    alert_rule_test:
+      - alertname: ParviProcessStepFails
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels:
+              consumer: wire-process
+              severity: warning
+            exp_annotations:
+              summary: 'Steps of wire-process keep failing'
+              description: 'Their processes wait for the next attempt. Another system may be down.'
+              runbook: docs/runbook.md#parviprocessstepfails
+  - name: ParviProcessDoesNotEnd
+    interval: 1m
+    input_series:
+      - series: 'parvi_processes_age_seconds{type="wire",instance="a"}'
+        values: '700000+60x20'
+      - series: 'parvi_processes_age_seconds{type="order",instance="a"}'
+        values: '90000+60x20'
+    alert_rule_test:
+      - alertname: ParviProcessDoesNotEnd
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              type: wire
+              severity: warning
+            exp_annotations:
+              summary: 'A process of the type wire has run for more than a week'
+              description: 'Change the limit for a type whose processes are meant to wait longer.'
+              runbook: docs/runbook.md#parviprocessdoesnotend
   - name: ParviConsumerStopped
     interval: 1m
     input_series:

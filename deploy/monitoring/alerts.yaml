@@ -120,6 +120,24 @@ groups:
           summary: 'The consumer {{ $labels.consumer }} cannot handle events of {{ $value }} entities'
           description: 'The later events of these entities wait. Other entities are not affected.'
           runbook: docs/runbook.md#parviconsumerfails
+      - alert: ParviProcessStepFails
+        expr: 'sum by (job, namespace, service, consumer) (increase(parvi_processes_step_failures_total[10m])) > 0'
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Steps of {{ $labels.consumer }} keep failing'
+          description: 'Their processes wait for the next attempt. Another system may be down.'
+          runbook: docs/runbook.md#parviprocessstepfails
+      - alert: ParviProcessDoesNotEnd
+        expr: 'max by (job, namespace, service, type) (parvi_processes_age_seconds) > 7 * 24 * 3600'
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A process of the type {{ $labels.type }} has run for more than a week'
+          description: 'Change the limit for a type whose processes are meant to wait longer.'
+          runbook: docs/runbook.md#parviprocessdoesnotend
       - alert: ParviConsumerStopped
         expr: 'max by (job, namespace, service, consumer) (parvi_consumer_stopped) > 0'
         for: 2m

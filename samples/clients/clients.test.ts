@@ -46,6 +46,20 @@ test("a command takes effect once although its responses are lost", async () => 
   assert.match(newKey(), /^[\da-f]{8}-[\da-f]{4}-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
 });
 
+test("a caller waits for the result of a process, and for a value", async () => {
+  const parvi = connect<paths>({ url, token: () => bob });
+  const wire = { params: { path: { id: "typed" } }, body: { from: "bob", to: "carl", amount: "200000" } };
+  const short = connect<paths>({ url, token: () => bob, timeoutMillis: 3_000 });
+  const running = await short.POST("/wire/{id}/run", { ...wire, headers: { "Request-Timeout": "0.5" } });
+  assert.equal(running.response.status, 202);
+
+  const result = parvi.POST("/wire/{id}/run", { ...wire, headers: { "Request-Timeout": "0.5" } });
+  const ended = parvi.live.until<{ status: string }>("/wire/typed", ({ status }) => status !== "RUNNING");
+  await connect<paths>({ url, token: () => teller }).POST("/wire/{id}/approve", { params: wire.params, body: {} });
+  assert.equal((await result).error?.code, "failed-precondition");
+  assert.equal((await ended).status, "REJECTED");
+});
+
 test("a rejection is definite only if no attempt may have been stored", async () => {
   const rejection = problem(409, "failed-precondition", false);
   const call = async (...steps: Parameters<typeof proxy>) =>

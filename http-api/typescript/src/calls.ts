@@ -41,6 +41,7 @@ export async function send(nodes: Nodes, path: string, request: Request): Promis
 
   let mayBeStored = nodes.unsettled.delete(key);
   let last: Response | undefined;
+  let running: Response | undefined;
   let problem: Problem | undefined;
   let failure: unknown;
   const unknown = (cause: unknown) => {
@@ -56,7 +57,15 @@ export async function send(nodes: Nodes, path: string, request: Request): Promis
     try {
       const init = { method: request.method, credentials: request.credentials, headers: signed, body };
       last = await whole(await fetch(url + path, { ...init, signal: AbortSignal.any([over, slow]) }));
-      if (last.status < 400) return last;
+      if (last.status === 202 && !/respond-async|wait/i.test(headers.get("Prefer") ?? "")) {
+        // A process runs. The same request waits for it again.
+        running = last;
+        mayBeStored = true;
+        await pause(0, over, last);
+        attempts = 0;
+        continue;
+      }
+      if (last.status < 400 || last.headers.has("Process-Ended")) return last;
       problem = await problemOf(last);
       mayBeStored ||= last.status >= 500 && !problem?.retryable;
       mayBeStored ||= problem?.code === "outcome-unknown" || problem?.code === "key-expired";
@@ -70,6 +79,7 @@ export async function send(nodes: Nodes, path: string, request: Request): Promis
     nodes.avoid(url);
     await pause(attempts, over, last);
   }
+  if (running && over.aborted && !request.signal.aborted) return running;
   // A rejection says nothing about an earlier attempt, unless the key belongs to another command.
   if (mayBeStored && !isRead && problem?.code !== "key-reused") throw unknown(failure);
   if (last) return last;

@@ -36,6 +36,24 @@ export class Live {
     };
   }
 
+  /** Resolves with the first value of a path that meets the condition. Rejects with a problem as its cause, or with the reason of the signal. */
+  until<T>(path: string, condition: (value: T) => boolean, signal?: AbortSignal): Promise<T> {
+    let stop = () => {};
+    let abort = () => {};
+    return new Promise<T>((resolve, reject) => {
+      signal?.throwIfAborted();
+      abort = () => reject(signal?.reason as Error);
+      signal?.addEventListener("abort", abort);
+      stop = this.watch<T>(path, ({ value, problem }) => {
+        if (problem && !problem.retryable) reject(new Error(problem.detail, { cause: problem }));
+        else if (value !== undefined) Promise.resolve(value).then(condition).then((is) => is && resolve(value), reject);
+      });
+    }).finally(() => {
+      stop();
+      signal?.removeEventListener("abort", abort);
+    });
+  }
+
   /** Returns the last update of a watched path. It is the same object until the next one. */
   current<T>(path: string): Update<T> {
     return (this.updates.get(path)?.update ?? NOTHING) as Update<T>;

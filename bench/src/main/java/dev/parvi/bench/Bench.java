@@ -37,6 +37,7 @@ import picocli.CommandLine.Option;
             SecurityBench.class,
             GrowthBench.class,
             RetentionBench.class,
+            ProcessBench.class,
             ClientBench.class,
             BackupBench.class,
             ClusterBench.class,

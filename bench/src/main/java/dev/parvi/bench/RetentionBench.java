@@ -3,6 +3,7 @@ package dev.parvi.bench;
 import dev.parvi.bench.meters.Meters;
 import dev.parvi.bench.peers.PeerRequest;
 import dev.parvi.entity.Entity;
+import dev.parvi.entity.EventConsumer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,7 +52,9 @@ final class RetentionBench implements Callable<Integer> {
         var folder = Files.createTempDirectory("parvi-bench");
         try {
             try (var started = StartedStore.of(store, folder);
-                    var node = MeasuredNode.start(folder.resolve("data"), settings(started, folder))) {
+                    var node = MeasuredNode.start(
+                            folder.resolve("data"),
+                            settings(started, folder, List.of(Meters.Bounded.class, Meters.Unbounded.class)))) {
                 node.awaitReady();
                 measure(new WrkRun(folder), node, started, folder.resolve("data/parvi.db"));
             }
@@ -63,12 +66,15 @@ final class RetentionBench implements Callable<Integer> {
     }
 
     /** The jar only names the classes, which are on the class path. */
-    private static List<String> settings(StartedStore started, Path folder) throws IOException {
+    static List<String> settings(StartedStore started, Path folder, List<Class<?>> classes) throws IOException {
         var jars = Files.createDirectory(folder.resolve("jars"));
         try (var jar = new JarOutputStream(Files.newOutputStream(jars.resolve("meters.jar")))) {
-            jar.putNextEntry(new JarEntry("META-INF/services/" + Entity.class.getName()));
-            jar.write((Meters.Bounded.class.getName() + "\n" + Meters.Unbounded.class.getName())
-                    .getBytes(StandardCharsets.UTF_8));
+            for (var base : List.of(Entity.class, EventConsumer.class)) {
+                jar.putNextEntry(new JarEntry("META-INF/services/" + base.getName()));
+                for (var each : classes)
+                    if (base.isAssignableFrom(each))
+                        jar.write((each.getName() + "\n").getBytes(StandardCharsets.UTF_8));
+            }
         }
         return Stream.concat(started.settings().stream(), Stream.of("parvi.node.entities=[\"" + jars + "\"]"))
                 .toList();

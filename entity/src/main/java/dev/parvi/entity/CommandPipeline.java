@@ -13,6 +13,8 @@ import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.InnerQuery;
 import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.protobuf.Tombstone;
 import dev.parvi.protobuf.schema.FormerState;
@@ -382,6 +384,9 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         var shown = ShownRevision.of(after, nextGeneration()).value();
         if (revision() == 0)
             return new Decision.Answer(Rejection.of(Rejection.Code.NOT_FOUND, "there is nothing to delete"));
+        if (state() instanceof ProcessState process && process.getStatus() == ProcessInfo.Status.RUNNING)
+            return new Decision.Answer(
+                    Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the process still runs; cancel it first"));
         var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, shown, now);
         var record = records(TOMBSTONE, List.of(Tombstone.getDefaultInstance()), command, now)
                 .get(0);

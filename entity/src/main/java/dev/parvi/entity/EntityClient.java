@@ -1,6 +1,8 @@
 package dev.parvi.entity;
 
+import com.google.protobuf.Message;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** Sends commands to the entities of the cluster. The HTTP server and the generated clients use it. */
 @FunctionalInterface
@@ -10,6 +12,15 @@ public interface EntityClient {
      * {@link OutcomeUnknown}.
      */
     CompletableFuture<CommandOutcome> ask(EntityCommand command);
+
+    /**
+     * Sends {@code Run} to a process and completes with its result, or repeats a query at each change of its entity until the reply meets the
+     * condition. The future fails with a {@link java.util.concurrent.TimeoutException} at the deadline of the command.
+     */
+    default CompletableFuture<CommandOutcome> askAndWait(EntityCommand command, Predicate<Message> condition) {
+        throw new UnsupportedOperationException(
+                "this client cannot wait: start a process with start, and send a query without a condition");
+    }
 
     /**
      * Reads a page of a list; see {@link ListQuery}. Throws a {@link Rejection} if the request is invalid. The future fails with {@link NotServing}

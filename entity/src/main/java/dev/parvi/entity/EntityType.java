@@ -1,5 +1,6 @@
 package dev.parvi.entity;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
@@ -9,8 +10,13 @@ import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.InnerAnswer;
 import dev.parvi.protobuf.InnerQuery;
 import dev.parvi.protobuf.OptionsProto;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessJoined;
+import dev.parvi.protobuf.ProcessReported;
+import dev.parvi.protobuf.ProcessTurn;
 import dev.parvi.protobuf.schema.FormerState;
 import dev.parvi.protobuf.schema.ListIndex;
+import dev.parvi.protobuf.schema.ProcessService;
 import dev.parvi.protobuf.schema.Retention;
 import dev.parvi.protobuf.schema.StoredNames;
 import java.util.HashMap;
@@ -19,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +50,25 @@ public final class EntityType<S extends Message, E extends Message> {
     private static final Method READ_METHOD =
             new Method(-4, ".Read", "", true, InnerQuery.getDefaultInstance(), InnerAnswer.getDefaultInstance());
 
+    /** Only the consumers of processes send these. */
+    private static final Map<String, Method> PROCESS_METHODS = Stream.of(
+                    new Method(-5, ".Advance", "", false, ProcessTurn.getDefaultInstance(), Empty.getDefaultInstance()),
+                    new Method(-6, ".Wake", "", false, ProcessTurn.getDefaultInstance(), Empty.getDefaultInstance()),
+                    new Method(
+                            -7,
+                            ".Join",
+                            "",
+                            false,
+                            ProcessJoined.getDefaultInstance(),
+                            ProcessCall.getDefaultInstance()),
+                    new Method(-8, ".Notify", "", false, ProcessCall.getDefaultInstance(), Empty.getDefaultInstance()),
+                    new Method(
+                            -9, ".Report", "", false, ProcessReported.getDefaultInstance(), Empty.getDefaultInstance()))
+            .collect(Collectors.toUnmodifiableMap(Method::name, method -> method));
+
     private final String name;
     private final ServiceDescriptor service;
+    private final boolean isProcess;
     private final Retention retention;
     private final S initialState;
     private final E event;
@@ -64,6 +89,7 @@ public final class EntityType<S extends Message, E extends Message> {
             Map<String, String> comments) {
         this.name = name;
         this.service = service;
+        this.isProcess = ProcessService.isProcess(service);
         this.retention = Retention.of(service);
         this.initialState = initialState;
         this.event = event;
@@ -75,9 +101,8 @@ public final class EntityType<S extends Message, E extends Message> {
         this.indexes = ListIndex.of(initialState.getDescriptorForType());
         this.methods = methods;
         this.comments = comments;
-        this.jsonCheck = JsonCheck.ofCommands(TypeRegistry.newBuilder()
-                .add(service.getFile().getMessageTypes())
-                .build());
+        this.jsonCheck =
+                JsonCheck.ofCommands(TypeRegistry.newBuilder().add(packable()).build());
     }
 
     /**
@@ -92,7 +117,7 @@ public final class EntityType<S extends Message, E extends Message> {
             String name, ServiceDescriptor service, S initialState, E event, List<Method> methods) {
         var byName = new LinkedHashMap<String, Method>();
         methods.forEach(method -> byName.put(method.name(), method));
-        return new EntityType<>(name, service, initialState, event, byName, Map.of());
+        return new EntityType<>(name, ProcessService.completed(service), initialState, event, byName, Map.of());
     }
 
     /**
@@ -115,6 +140,25 @@ public final class EntityType<S extends Message, E extends Message> {
 
     public ServiceDescriptor service() {
         return service;
+    }
+
+    /** Returns whether the entities of this type are processes. */
+    public boolean isProcess() {
+        return isProcess;
+    }
+
+    /** Returns whether this is the rpc {@code Run} of a process. */
+    public boolean isRun(Method method) {
+        return isProcess && method.name().equals(ProcessService.RUN);
+    }
+
+    /** Returns the messages that an {@code Any} may contain, together with all others of their files and imports. */
+    public List<Descriptor> packable() {
+        return isProcess
+                ? service.getMethods().stream()
+                        .flatMap(rpc -> Stream.of(rpc.getInputType(), rpc.getOutputType()))
+                        .toList()
+                : service.getFile().getMessageTypes();
     }
 
     public S initialState() {
@@ -153,6 +197,7 @@ public final class EntityType<S extends Message, E extends Message> {
     /** Returns the method with this rpc name, or null. Also finds the {@link #deletion}. */
     public @Nullable Method method(String rpcName) {
         if (rpcName.equals(READ_METHOD.name())) return READ_METHOD;
+        if (isProcess && PROCESS_METHODS.containsKey(rpcName)) return PROCESS_METHODS.get(rpcName);
         if (rpcName.equals(CHECKPOINT_METHOD.name())) return retention.keep() == null ? null : CHECKPOINT_METHOD;
         if (rpcName.equals(EXPIRY_METHOD.name())) return retention.expireAfter() == null ? null : EXPIRY_METHOD;
         return rpcName.equals(DELETION) ? deletion().orElse(null) : methods.get(rpcName);

@@ -5,7 +5,9 @@ import com.google.protobuf.Timestamp;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * The context of an event for its consumer. It is also the client for commands to other entities: {@code WalletClient.of(context)}. These
@@ -109,6 +111,26 @@ public interface EventContext extends EntityClient {
     /** Returns the number of the attempt, starting at 1. Only the code of a step can call it. */
     default int attempt() {
         throw new UnsupportedOperationException("this context has no steps");
+    }
+
+    /**
+     * Marks a change of the code: {@code if (context.isAfter("fraud-check")) ...}. Returns false if an earlier delivery of this event has passed
+     * this place without the marker, and so must be repeated as it was. All later deliveries get the same answer. Blocks while it reads the store.
+     */
+    default boolean isAfter(String change) {
+        throw new UnsupportedOperationException("this context has no markers");
+    }
+
+    /**
+     * Visits each entity of a list once, 64 at a time, and blocks until all visits have ended. The ids are read and recorded first, so a visit may
+     * move its entity in the index. The time limit of the event applies to each group of visits.
+     *
+     * @param visit sends the commands for an id through this context
+     * @throws Rejection after all visits, if that has failed the future of one
+     * @throws IllegalStateException before the first visit, if the list has more than 250,000 entities
+     */
+    default void forEach(ListQuery list, Function<String, ? extends CompletableFuture<?>> visit) {
+        throw new UnsupportedOperationException("this context has no lists");
     }
 
     /** Delays the end of this event until the stage completes. The event is delivered again if the stage fails. */

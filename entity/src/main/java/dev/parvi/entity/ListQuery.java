@@ -89,6 +89,11 @@ public final class ListQuery {
         return client.list(new Request(request.type, request.conditions, request.orderBy, cursor, request.pageLimit()));
     }
 
+    /** Returns the request that {@link #ids} sends. */
+    public Request request() {
+        return request;
+    }
+
     /**
      * A page of a list.
      *

@@ -1,5 +1,6 @@
 package dev.parvi.http;
 
+import com.google.protobuf.Message;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
@@ -20,6 +21,7 @@ import dev.parvi.http.exchange.RequestHead;
 import dev.parvi.http.exchange.RequestPath;
 import dev.parvi.metrics.HttpFigures;
 import dev.parvi.metrics.RequestMetrics;
+import dev.parvi.process.Waits;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.traces.RequestSpan;
 import java.time.Duration;
@@ -34,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
@@ -47,6 +50,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
     private static final String STOPPED = "this node is stopping or has stopped";
 
     private final EntityClient entities;
+    private final Waits waits;
     private final HttpSettings settings;
     private final ExternalMessages messages;
     private final Map<EntityType<?, ?>, Map<EntityType.Method, RequestMetrics>> methods = new IdentityHashMap<>();
@@ -59,8 +63,14 @@ public final class LocalClient implements EntityClient, AutoCloseable {
     private volatile boolean isClosed;
 
     /** Throws an {@link IllegalArgumentException} if a validation rule of a request is invalid. */
-    public LocalClient(ActorSystem system, List<EntityType<?, ?>> types, EntityClient entities, HttpSettings settings) {
+    public LocalClient(
+            ActorSystem system,
+            List<EntityType<?, ?>> types,
+            EntityClient entities,
+            Waits.Changes changes,
+            HttpSettings settings) {
         this.entities = entities;
+        this.waits = new Waits(this, changes, () -> isDraining);
         this.settings = settings;
         this.messages = new ExternalMessages(types, settings);
         for (var type : types) {
@@ -105,6 +115,11 @@ public final class LocalClient implements EntityClient, AutoCloseable {
             callBack(() -> answer.complete(outcome));
         });
         return answer;
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> askAndWait(EntityCommand command, Predicate<Message> condition) {
+        return waits.ask(command, condition).whenCompleteAsync((outcome, failure) -> {}, this::callBack);
     }
 
     @Override

@@ -5,6 +5,8 @@ import static dev.parvi.protobuf.EntityModel.methodOf;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.compiler.PluginProtos.CodeGeneratorResponse;
 import dev.parvi.protobuf.schema.Retention;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Generates the typed client for use inside a node: one method for each rpc, and methods that return a copy of the client with another
@@ -22,6 +24,7 @@ final class ClientWriter {
     private final String entityClient;
     private final String entityCommand;
     private final String method;
+    private final String future;
 
     ClientWriter(EntityModel entity, ProtoFiles files) {
         this.entity = entity;
@@ -32,6 +35,7 @@ final class ClientWriter {
         this.entityClient = java.name(ENTITY_PACKAGE, "EntityClient");
         this.entityCommand = java.name(ENTITY_PACKAGE, "EntityCommand");
         this.method = java.name(ENTITY_PACKAGE, "EntityType") + ".Method";
+        this.future = java.name("java.util.concurrent", "CompletableFuture");
     }
 
     CodeGeneratorResponse.File write() {
@@ -49,9 +53,12 @@ final class ClientWriter {
         java.open("public final class " + client);
         writeConstruction();
         writeOptions();
-        entity.service().getMethods().forEach(this::writeRpc);
-        if (entity.isDeletable()) writeDelete();
+        var calls = new ArrayList<Call>();
+        entity.service().getMethods().forEach(rpc -> calls.addAll(callsOf(rpc)));
+        if (entity.isDeletable()) calls.add(deletion());
+        calls.forEach(call -> write(call, future + "<" + call.reply + ">", call.body));
         writeList();
+        writeBlocking(calls);
         writeSend();
         java.close();
         return java.toFile(entity.service().getFile().getName());
@@ -104,25 +111,108 @@ final class ClientWriter {
                 .close();
     }
 
-    private void writeRpc(MethodDescriptor method) {
-        var reply = java.name(ProtocNames.classOf(method.getOutputType()));
-        java.line("").javadoc(sources.commentOf(method), "Sends {@code " + method.getName() + "}.");
-        java.open("public " + java.name("java.util.concurrent", "CompletableFuture") + "<" + reply + "> "
-                + methodOf(method) + "(" + string + " id, " + java.name(ProtocNames.classOf(method.getInputType()))
-                + " request)");
-        java.line("return send(id, METHODS.get(" + method.getIndex() + "), request, " + reply + ".class);");
-        java.close();
+    private void write(Call call, String result, String body) {
+        java.line("").javadoc(call.comment, call.otherwise);
+        java.open("public " + result + " " + call.name + "(" + call.parameters + ")")
+                .line("return " + body + ";")
+                .close();
+    }
+
+    /** One method of the client. Its Javadoc is the comment of the rpc, if that is not empty. */
+    private record Call(String comment, String otherwise, String reply, String name, String parameters, String body) {}
+
+    private List<Call> callsOf(MethodDescriptor rpc) {
+        var reply = java.name(ProtocNames.classOf(rpc.getOutputType()));
+        var request = java.name(ProtocNames.classOf(rpc.getInputType()));
+        var hasRequest = !EntityModel.hasNoRequest(rpc);
+        var parameters = string + " id" + (hasRequest ? ", " + request + " request" : "");
+        var command = "command(id, METHODS.get(" + rpc.getIndex() + "), "
+                + (hasRequest ? "request" : request + ".getDefaultInstance()") + ")";
+        var asked = "client.ask(" + command + ")";
+        var name = methodOf(rpc);
+        var comment = sources.commentOf(rpc);
+        if (EntityModel.isRun(rpc)) {
+            var empty = java.name("com.google.protobuf", "Empty");
+            return List.of(
+                    new Call(
+                            comment,
+                            "Starts the process, and waits for its result.",
+                            reply,
+                            name,
+                            parameters,
+                            "replyOf(client.askAndWait(" + command + ", any -> true), " + reply + ".class::cast)"),
+                    new Call(
+                            "",
+                            "Starts the process without waiting for its end.",
+                            empty,
+                            "start",
+                            parameters,
+                            "replyOf(" + asked + ", any -> " + empty + ".getDefaultInstance())"));
+        }
+        var plain = new Call(
+                comment,
+                "Sends {@code " + rpc.getName() + "}.",
+                reply,
+                name,
+                parameters,
+                "replyOf(" + asked + ", " + reply + ".class::cast)");
+        if (!EntityModel.isQuery(rpc)) return List.of(plain);
+        return List.of(
+                plain,
+                new Call(
+                        "",
+                        "Waits until the reply to {@code " + rpc.getName()
+                                + "} meets a condition. Fails with a {@code TimeoutException} after the timeout of this client.",
+                        reply,
+                        name + "Until",
+                        parameters + ", " + java.name("java.util.function", "Predicate") + "<" + reply + "> condition",
+                        "replyOf(client.askAndWait(" + command + ", reply -> condition.test((" + reply + ") reply)), "
+                                + reply + ".class::cast)"));
+    }
+
+    private void writeBlocking(List<Call> calls) {
+        var blocking = "Blocking" + client;
+        var words = "Returns a client whose methods wait for their replies, and throw rejections.";
+        java.line("").javadoc("", words);
+        java.open("public static " + blocking + " blocking(" + entityClient + " client)")
+                .line("return of(client).blocking();")
+                .close();
+        java.line("")
+                .javadoc("", "Returns this client with methods that wait for their replies, and throw rejections.");
+        java.open("public " + blocking + " blocking()")
+                .line("return new " + blocking + "();")
+                .close();
+        java.line("").javadoc("", "The methods of the client, which wait for their replies.");
+        java.open("public final class " + blocking).line("private " + blocking + "() {}");
+        // An rpc may have the name of a private method.
+        for (var call : calls)
+            write(
+                    call,
+                    call.reply,
+                    client + ".joined(" + client + ".this." + call.name + "("
+                            + call.parameters.replaceAll("[^ ,]+ (\\w+)", "$1") + "))");
+        java.close().line("");
+        java.open("private static <R> R joined(" + future + "<R> answer)")
+                .open("try")
+                .line("return answer.join();");
+        java.close(" catch (" + java.name("java.util.concurrent", "CompletionException") + " failed) {");
+        java.line("    throw failed.getCause() instanceof " + java.name("java.lang", "RuntimeException")
+                        + " cause ? cause : failed;")
+                .line("}")
+                .close();
     }
 
     /** An rpc named {@code Delete} does not conflict, because its method has an additional parameter. */
-    private void writeDelete() {
+    private Call deletion() {
         var empty = java.name("com.google.protobuf", "Empty");
-        java.line("").javadoc("", "Deletes the entity and all of its stored data permanently.");
-        java.open("public " + java.name("java.util.concurrent", "CompletableFuture") + "<" + empty + "> delete("
-                + string + " id)");
-        java.line("var deletion = " + entity.entityClass() + ".TYPE.deletion().orElseThrow();");
-        java.line("return send(id, deletion, " + empty + ".getDefaultInstance(), " + empty + ".class);");
-        java.close();
+        return new Call(
+                "",
+                "Deletes the entity and all of its stored data permanently.",
+                empty,
+                "delete",
+                string + " id",
+                "replyOf(client.ask(command(id, " + entity.entityClass() + ".TYPE.deletion().orElseThrow(), " + empty
+                        + ".getDefaultInstance())), " + empty + ".class::cast)");
     }
 
     /** An rpc named {@code List} does not conflict either. */
@@ -135,12 +225,10 @@ final class ClientWriter {
     }
 
     private void writeSend() {
-        var future = java.name("java.util.concurrent", "CompletableFuture");
         var message = java.name("com.google.protobuf", "Message");
         java.line("")
-                .open("private <R extends " + message + "> " + future + "<R> send(" + string + " id, "
-                        + method + " method, " + message + " request, "
-                        + java.name("java.lang", "Class") + "<R> reply)");
+                .open("private " + entityCommand + " command(" + string + " id, " + method + " method, " + message
+                        + " request)");
         // An entity with retention needs the time in a key.
         var generated = Retention.of(entity.service()).isDeclared()
                 ? java.name("dev.parvi.entity", "KeyTimes") + ".newKey(" + java.name("java.time", "Instant") + ".now())"
@@ -148,15 +236,21 @@ final class ClientWriter {
         java.line("var ownKey = method.isQuery() ? \"\" : key.isEmpty() ? " + entityCommand + ".GENERATED_KEY_PREFIX + "
                 + generated + " : key;");
         java.line("var deadline = " + java.name("java.time", "Instant") + ".now().plus(timeout);");
-        java.line("var command = new " + entityCommand + "(");
+        java.line("return new " + entityCommand + "(");
         java.continued(entity.entityClass()
                 + ".TYPE, id, method, request, ownKey, key.isEmpty(), revision, deadline, principal, \"\");");
-        java.line("var answer = new " + future + "<R>();");
-        java.line("client.ask(command).thenAccept(outcome -> outcome.fold(");
-        java.continued("completed -> answer.complete(reply.cast(completed.reply())),");
-        java.continued("answer::completeExceptionally,");
-        java.continued("answer::completeExceptionally,");
-        java.continued("answer::completeExceptionally));");
+        java.close().line("");
+        java.open("private static <R> " + future + "<R> replyOf(" + future + "<"
+                + java.name(ENTITY_PACKAGE, "CommandOutcome") + "> asked, "
+                + java.name("java.util.function", "Function") + "<" + message + ", R> reply)");
+        java.line(future + "<R> answer = asked.newIncompleteFuture();");
+        java.line("asked.whenComplete((outcome, failure) -> {");
+        java.line("    if (failure != null) answer.completeExceptionally(failure);");
+        java.line("    else outcome.fold(");
+        java.continued("    completed -> answer.complete(reply.apply(completed.reply())),");
+        java.continued("    answer::completeExceptionally,");
+        java.continued("    answer::completeExceptionally,");
+        java.continued("    answer::completeExceptionally);").line("});");
         java.line("return answer;").close();
     }
 }

@@ -36,7 +36,7 @@ final class Comments {
             comments.addAll(method.getInputType());
             comments.addAll(method.getOutputType());
         }
-        comments.addAll(entity.event());
+        if (!entity.isProcess()) comments.addAll(entity.event());
         return comments.lines;
     }
 

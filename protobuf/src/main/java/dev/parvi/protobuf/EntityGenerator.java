@@ -76,8 +76,10 @@ public final class EntityGenerator {
             if (parts.contains(Part.ENTITY)) {
                 response.addFile(new EntityWriter(entity, files).write());
                 response.addFile(new ClientWriter(entity, files).write());
+                if (entity.isProcess()) response.addFile(new ProcessWriter(entity, files).write());
             }
-            if (parts.contains(Part.CONSUMER)) response.addFile(new ConsumerWriter(entity, files).write());
+            if (parts.contains(Part.CONSUMER) && !entity.isProcess())
+                response.addFile(new ConsumerWriter(entity, files).write());
             if (parts.contains(Part.HTTP_CLIENT)) response.addFile(new HttpClientWriter(entity, files).write());
         }
         return response.build();

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import dev.parvi.protobuf.schema.ProcessService;
 import dev.parvi.transcoding.HttpRules;
 
 /** A valid entity service. */
@@ -30,6 +31,25 @@ record EntityModel(
 
     String httpClientClass() {
         return Part.HTTP_CLIENT.classesOf(service).get(0);
+    }
+
+    String processClass() {
+        return Part.ENTITY.classesOf(service).get(2);
+    }
+
+    boolean isProcess() {
+        return ProcessService.isProcess(service);
+    }
+
+    static boolean isRun(MethodDescriptor method) {
+        return ProcessService.isProcess(method.getService()) && method.getName().equals(ProcessService.RUN);
+    }
+
+    /** Returns whether clients get a method without a request for the rpc. */
+    static boolean hasNoRequest(MethodDescriptor method) {
+        return ProcessService.isProcess(method.getService())
+                && !isRun(method)
+                && !ProcessService.isSignal(method.getName());
     }
 
     boolean isDeletable() {

@@ -11,10 +11,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import com.google.protobuf.Empty;
 import dev.parvi.protobuf.Mistake.Place;
 import dev.parvi.protobuf.schema.FormerState;
 import dev.parvi.protobuf.schema.ListIndex;
+import dev.parvi.protobuf.schema.ProcessService;
 import dev.parvi.protobuf.schema.Retention;
+import dev.parvi.transcoding.HttpRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,6 +55,7 @@ final class EntityReader {
             checkNames(service, typeName);
             checkMethods(service);
             checkRetention(service);
+            if (ProcessService.isProcess(service)) checkProcess(service);
             var options = service.getOptions().getExtension(OptionsProto.entity);
             var state = message(service, "state", options.getState());
             var event = message(service, "event", options.getEvent());
@@ -140,6 +144,49 @@ final class EntityReader {
                             + " nor a full name",
                     "write message " + name + " {} or correct the name; a message of another package needs its import");
         return found;
+    }
+
+    private void checkProcess(ServiceDescriptor service) {
+        if (!service.getOptions()
+                .getExtension(OptionsProto.entity)
+                .getState()
+                .equals(ProcessState.getDescriptor().getFullName()))
+            refuse(
+                    optionOf(service),
+                    service.getName() + " has the options of an entity and of a process",
+                    "remove one of them");
+        if (service.findMethodByName(ProcessService.RUN) == null)
+            refuse(
+                    sources.of(service),
+                    "the process " + service.getName() + " has no rpc Run",
+                    "write rpc Run(Request) returns (Result);");
+        for (var method : service.getMethods()) {
+            var wanted = wantedOf(method);
+            if (!wanted.isEmpty())
+                refuse(sources.of(method), "rpc " + method.getName() + " does not fit a process", wanted);
+        }
+    }
+
+    /** Returns what an rpc of a process must be like, or an empty string if it is. */
+    private static String wantedOf(MethodDescriptor method) {
+        var empty = Empty.getDescriptor().getFullName();
+        var info = ProcessInfo.getDescriptor().getFullName();
+        var request = method.getInputType().getFullName();
+        var reply = method.getOutputType().getFullName();
+        if (method.getName().equals(ProcessService.GET))
+            return request.equals(empty) && reply.equals(info) && !HttpRules.isAnnotated(method)
+                    ? ""
+                    : "remove it, or write rpc Get(" + empty + ") returns (" + info + ") without a path of its own";
+        if (EntityModel.isQuery(method)) return "remove NO_SIDE_EFFECTS: the only query of a process is Get";
+        return switch (method.getName()) {
+            case ProcessService.RUN -> "";
+            case ProcessService.CANCEL ->
+                request.equals(empty) && reply.equals(empty)
+                        ? ""
+                        : "remove it, or write rpc Cancel(" + empty + ") returns (" + empty + ")";
+            case "Start" -> "rename it: the method start of clients sends Run without waiting";
+            default -> reply.equals(empty) ? "" : "it is a signal, so it returns " + empty;
+        };
     }
 
     private void checkRetention(ServiceDescriptor service) {
@@ -276,7 +323,9 @@ final class EntityReader {
     }
 
     private Place optionOf(ServiceDescriptor service) {
-        return sources.of(service, ServiceDescriptorProto.OPTIONS_FIELD_NUMBER, OptionsProto.entity.getNumber());
+        var option =
+                ProcessService.isProcess(service) ? OptionsProto.process.getNumber() : OptionsProto.entity.getNumber();
+        return sources.of(service, ServiceDescriptorProto.OPTIONS_FIELD_NUMBER, option);
     }
 
     private void refuse(Place place, String what, String instead) {

@@ -41,6 +41,12 @@ final class EntityWriter {
                 "The entity {@code " + entity.service().getFullName() + "}.");
         java.line("@" + java.name("javax.annotation.processing", "Generated") + "(\"" + EntityGenerator.class.getName()
                 + "\")");
+        if (entity.isProcess()) {
+            java.open("public final class " + entity.entityClass() + " extends "
+                    + java.name(ProcessWriter.PACKAGE, "ProcessEntity"));
+            writeType();
+            return java.close().toFile(entity.service().getFile().getName());
+        }
         java.open("public abstract class " + entity.entityClass() + " extends " + java.name(ENTITY_PACKAGE, "Entity")
                 + "<" + state + ", " + event + ">");
         writeType();

@@ -99,14 +99,23 @@ final class HttpClientWriter {
         var reply = java.name(ProtocNames.classOf(method.getOutputType()));
         java.line("")
                 .javadoc(sources.commentOf(method), "Creates the " + request + " {@code " + method.getName() + "}.");
+        var type = java.name(ProtocNames.classOf(method.getInputType()));
+        var hasRequest = !EntityModel.hasNoRequest(method);
         java.open("public " + java.name(CLIENT_PACKAGE, isQuery(method) ? "Query" : "Command") + "<" + reply + "> "
-                + methodOf(method) + "(" + java.name(ProtocNames.classOf(method.getInputType())) + " " + request + ")");
+                + methodOf(method) + "(" + (hasRequest ? type + " " + request : "") + ")");
         var bindings = EntityModel.rulesOf(method).bindings();
         var place = bindings.isEmpty()
-                ? type + ", id, \"" + Names.toKebabCase(method.getName()) + "\""
+                ? this.type + ", id, \"" + Names.toKebabCase(method.getName()) + "\""
                 : path(bindings.get(0)) + ", id";
-        java.line("return parvi." + request + "(" + place + ", " + request + ", " + reply + ".getDefaultInstance());");
+        java.line("return parvi." + request + "(" + place + ", "
+                + (hasRequest ? request : type + ".getDefaultInstance()") + ", " + reply + ".getDefaultInstance());");
         java.close();
+        if (!EntityModel.isRun(method)) return;
+        java.line("").javadoc("", "Creates the command that starts the process without waiting for its end.");
+        java.open("public " + java.name(CLIENT_PACKAGE, "Command") + "<" + java.name("com.google.protobuf", "Empty")
+                        + "> start(" + type + " command)")
+                .line("return parvi.withoutWaiting(run(command));")
+                .close();
     }
 
     /** Returns the first custom path. */

@@ -1,15 +1,17 @@
 package dev.parvi.protobuf;
 
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import dev.parvi.protobuf.schema.ProcessService;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The code that can be generated for a service, selected by the plugin's option. */
 enum Part {
-    /** The base class of the entity, and a client for use inside a node. */
+    /** The base class of the entity or process, and a client for use inside a node. */
     ENTITY("entity", List.of("Entity", "Client")),
     /** The base class of consumers, which react to events. */
     CONSUMER("consumer", List.of("Consumer")),
@@ -35,7 +37,11 @@ enum Part {
 
     /** Returns the simple names of the generated classes, the main one first. */
     List<String> classesOf(ServiceDescriptor service) {
-        return suffixes.stream().map(suffix -> service.getName() + suffix).toList();
+        var ofProcess =
+                this == ENTITY && ProcessService.isProcess(service) ? Stream.of("Process") : Stream.<String>empty();
+        return Stream.concat(suffixes.stream(), ofProcess)
+                .map(suffix -> service.getName() + suffix)
+                .toList();
     }
 
     private static Part ofWord(String word) {

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.compiler.PluginProtos.CodeGeneratorRequest;
+import dev.parvi.protobuf.schema.ProcessService;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,7 +29,10 @@ final class ProtoFiles {
     /** Links the files. protoc has checked them and sends each file after its imports. */
     static ProtoFiles of(CodeGeneratorRequest request) {
         var byName = new LinkedHashMap<String, FileDescriptor>();
-        for (var file : request.getProtoFileList()) {
+        for (var written : request.getProtoFileList()) {
+            var file = ProcessService.completed(written);
+            if (file.getDependencyCount() > written.getDependencyCount())
+                for (var imported : ProcessService.IMPORTS) byName.putIfAbsent(imported.getName(), imported);
             var imports = file.getDependencyList().stream().map(byName::get).toArray(FileDescriptor[]::new);
             try {
                 byName.put(file.getName(), FileDescriptor.buildFrom(file, imports));

@@ -74,6 +74,7 @@ final class SchemaLock {
         var locked = new LinkedHashMap<String, EventSchema>();
         for (var schema : schemas) locked.put(schema.getEntityType(), schema);
         for (var entity : entities) {
+            if (entity.isProcess() && (data == StoredData.EVENTS || data == StoredData.STATES)) continue;
             var declared =
                     switch (data) {
                         case EVENTS -> EventSchemas.of(entity.typeName(), entity.event());

@@ -56,7 +56,11 @@ final class Sources {
     }
 
     String commentOf(MethodDescriptor method) {
-        return comment(method.getService().getFile(), path(method));
+        var written = comment(method.getService().getFile(), path(method));
+        if (!written.isEmpty() || !EntityModel.hasNoRequest(method)) return written;
+        return EntityModel.isQuery(method)
+                ? "Returns whether the process runs, what it waits for, or how it has ended."
+                : "Cancels the process, which then runs its compensations.";
     }
 
     String commentOf(Descriptor message) {

@@ -68,6 +68,20 @@ final class EntityGeneratorTest {
     }
 
     @Test
+    void a_process_needs_run_and_its_other_rpcs_are_signals() {
+        assertThat(generate("mistakes/unfit_process.proto")
+                        .getError()
+                        .replace("mistakes/unfit_process.proto:", "")
+                        .lines())
+                .containsExactly(
+                        "4 mistakes",
+                        "11: the process Order has no rpc Run; write rpc Run(Request) returns (Result);",
+                        "12: keep: \"soon\" is not a time; write a number above 0 and one of the units s, m, h and d, such as \"24h\"",
+                        "14: rpc Approve does not fit a process; it is a signal, so it returns google.protobuf.Empty",
+                        "15: rpc Cancel does not fit a process; remove it, or write rpc Cancel(google.protobuf.Empty) returns (google.protobuf.Empty)");
+    }
+
+    @Test
     void all_mistakes_are_reported_at_once_and_nothing_is_generated() {
         var response = generate("mistakes/several.proto", "mistakes/own_path.proto");
 

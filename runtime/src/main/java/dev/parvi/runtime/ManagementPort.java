@@ -9,6 +9,7 @@ import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.console.Console;
 import dev.parvi.runtime.console.ConsoleSettings;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.runtime.consumers.ProcessAdmin;
 import dev.parvi.runtime.health.Liveness;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.management.ConsumerRoutes;
@@ -20,6 +21,7 @@ import dev.parvi.runtime.management.ManagementServer;
 import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.runtime.management.ProcessRoutes;
 import dev.parvi.runtime.management.RetentionRoutes;
+import dev.parvi.runtime.management.TimelineRoutes;
 import java.net.URI;
 import java.util.function.Supplier;
 import org.apache.pekko.cluster.Cluster;
@@ -42,6 +44,7 @@ final class ManagementPort {
             NodeComponents node,
             ServedCode code,
             ConsumerAdmin positions,
+            ProcessAdmin processes,
             Readiness readiness,
             Liveness liveness,
             ConsoleSettings console) {
@@ -65,7 +68,8 @@ final class ManagementPort {
             new HistoryRoutes(code.entities(), node.store(), snapshots).addTo(server);
             new DeletionRoutes(code.entities(), node, snapshots).addTo(server);
             new ConsumerRoutes(positions).addTo(server);
-            new ProcessRoutes(node, code.consumers(), code.connectors()::topics).addTo(server);
+            new ProcessRoutes(processes).addTo(server);
+            new TimelineRoutes(node, code.consumers(), code.connectors()::topics).addTo(server);
             console(node, console).addTo(server);
         }
         server.start();

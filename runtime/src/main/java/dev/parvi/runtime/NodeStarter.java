@@ -20,6 +20,7 @@ import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.runtime.consumers.ProcessAdmin;
 import dev.parvi.runtime.health.Liveness;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.history.AvailableQueries;
@@ -189,6 +190,7 @@ final class NodeStarter {
                         system,
                         code.types(),
                         new ClientWithLists(entities, journal.plainStore(), generation::cursors),
+                        (about, revision, atMost) -> entities.awaitHead(about.type(), about.id(), revision, atMost),
                         all.http())
                 : null;
         if (local != null) termination.thenRun(local::close);
@@ -216,9 +218,14 @@ final class NodeStarter {
         var address = Cluster.get(system).selfMember().address().toString();
         var readiness = new Readiness(up::isDone, node.entities(), address, settings);
         var positions = new ConsumerAdmin(code.consumers(), opened.purgedTypes(), node.store());
+        var processes = new ProcessAdmin(
+                code.consumers(),
+                ClientWithLists.forConsumers(node.entities(), node.store()),
+                positions,
+                new StateReplayer(node.store(), EventStoreExtension.of(system).snapshots()));
         var liveness = Liveness.watch(system.dispatcher()::execute, node.store(), settings.starvedAfter());
         termination.thenRun(liveness::close);
-        ManagementPort.serve(node, code, positions, readiness, liveness, all.console());
+        ManagementPort.serve(node, code, positions, processes, readiness, liveness, all.console());
 
         var inFolder = entry.register(node.contactPoint());
         var shutdown = new GracefulShutdown(node, readiness);
@@ -242,7 +249,7 @@ final class NodeStarter {
         });
         tasks.backUp(shutdown);
         tasks.watchThisMachine();
-        tasks.updateMetrics(readiness, positions);
+        tasks.updateMetrics(readiness, positions, processes);
         entry.join(node.contactPoint());
         if (opened.hasIndexes()) tasks.whenAdmitted("index-start", () -> tasks.buildIndexes(code.entities()));
 

@@ -15,6 +15,7 @@ import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.ConsumerLag;
 import dev.parvi.runtime.consumers.Consumers;
+import dev.parvi.runtime.consumers.ProcessAdmin;
 import dev.parvi.runtime.health.Readiness;
 import dev.parvi.runtime.history.ClientWithLists;
 import dev.parvi.runtime.history.StoreGeneration;
@@ -94,13 +95,13 @@ final class NodeTasks {
         termination.thenRun(StaleLockBreaker.start(stalled, () -> LocalNodes.neighbours(directory), system)::close);
     }
 
-    void updateMetrics(Readiness readiness, ConsumerAdmin positions) {
+    void updateMetrics(Readiness readiness, ConsumerAdmin positions, ProcessAdmin processes) {
         var entities = node.entities();
         termination.thenRun(
                 NodeMetricsUpdater.start(cluster, readiness, entities, node.store(), node.clients())::close);
         termination.thenRun(PeriodicTask.every(COUNT_INTERVAL, "shard-counter", entities::countShards)::close);
         termination.thenRun(PeriodicTask.every(TASKS_INTERVAL, "task-metrics", new TaskMetrics()::update)::close);
-        termination.thenRun(ConsumerLag.start(cluster, positions, System::currentTimeMillis)::close);
+        termination.thenRun(ConsumerLag.start(cluster, positions, processes, System::currentTimeMillis)::close);
     }
 
     /** Starts the connectors, and then the consumers. */

@@ -31,6 +31,14 @@ public final class ConsumerMetrics {
     private static final Metric.Gauge STOPPED = Kamon.gauge(
             "parvi.consumer.stopped", "1 while a worker waits until an operator resets its consumer, otherwise 0");
 
+    private static final Metric.Gauge AGE = Kamon.gauge(
+            "parvi.processes.age",
+            "Age of the oldest process of a type that has not ended; 0 if there is none. Reported by one node",
+            MeasurementUnit.time().milliseconds());
+    private static final Metric.Counter STEP_FAILURES = Kamon.counter(
+            "parvi.processes.step.failures", "Failed attempts of steps of processes after which another one follows");
+
+    private final String consumer;
     private final Counter handled;
     private final Counter early;
     private final Counter awaitedRejections;
@@ -41,6 +49,7 @@ public final class ConsumerMetrics {
     private final Histogram lateness;
 
     private ConsumerMetrics(String consumer, String slices) {
+        this.consumer = consumer;
         handled = EVENTS.withTags(Tags.of("consumer", consumer, "outcome", "handled"));
         early = EARLY.withTags(Tags.of("consumer", consumer));
         failed = EVENTS.withTags(Tags.of("consumer", consumer, "outcome", "failed"));
@@ -72,6 +81,18 @@ public final class ConsumerMetrics {
     /** @param isAwaited whether the consumer has awaited anything in this event */
     public void onRejected(boolean isAwaited) {
         (isAwaited ? awaitedRejections : otherRejections).increment();
+    }
+
+    public void onStepRetried() {
+        STEP_FAILURES.withTag("consumer", consumer).increment();
+    }
+
+    public static void showAge(String type, long millis) {
+        AGE.withTag("type", type).update(Math.max(0, millis));
+    }
+
+    public static void hideAge(String type) {
+        AGE.withTag("type", type).remove();
     }
 
     public void showStopped(boolean isStopped) {

@@ -1,17 +1,21 @@
 package dev.parvi.testkit;
 
+import com.google.protobuf.Message;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
+import dev.parvi.process.Waits;
 import dev.parvi.testkit.simulation.MemoryNode;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Keeps entities of several types in memory for one test. Use it as the {@link EntityClient} of code that calls entities. Results are
@@ -19,6 +23,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class InMemoryEntities implements EntityClient {
     private final MemoryNode node;
+
+    /** Completes when the entities may have changed. */
+    private CompletableFuture<Long> changed = new CompletableFuture<>();
 
     private InMemoryEntities(MemoryNode node) {
         this.node = node;
@@ -28,7 +35,7 @@ public final class InMemoryEntities implements EntityClient {
         return new InMemoryEntities(new MemoryNode(clock, List.of(entities), event -> {}));
     }
 
-    /** Adds consumers, which receive all later events. An exception of a consumer is thrown to the caller of the command. */
+    /** Adds consumers and processes, which receive all later events. An exception of a consumer is thrown to the caller of the command. */
     public synchronized InMemoryEntities with(EventConsumer<?>... more) {
         for (var consumer : more) node.add(consumer);
         return this;
@@ -37,13 +44,36 @@ public final class InMemoryEntities implements EntityClient {
     /** Lets time pass for the entities: sends the commands that consumers have scheduled for this time, and lets idle entities and old keys expire. */
     public synchronized void advance(Duration time) {
         node.advanceTo(node.now().plus(time));
+        onChange();
     }
 
     /** The deadline is from the system clock, not from that of this test. */
     @Override
     public synchronized CompletableFuture<CommandOutcome> ask(EntityCommand command) {
         var isLate = !command.origin().hasFinalOutcomes() && command.deadline().isBefore(Instant.now());
-        return node.ask(command.withDeadline(isLate ? Instant.MIN : Instant.MAX));
+        var outcome = node.ask(command.withDeadline(isLate ? Instant.MIN : Instant.MAX));
+        if (!command.method().isQuery()) onChange();
+        return outcome;
+    }
+
+    /** The future completes within the call of {@link #ask} or {@link #advance} that ends the wait. The deadline is from the system clock. */
+    @Override
+    public synchronized CompletableFuture<CommandOutcome> askAndWait(
+            EntityCommand command, Predicate<Message> condition) {
+        return new Waits(this, this::awaitChange, () -> false).ask(command, condition);
+    }
+
+    private synchronized CompletableFuture<Long> awaitChange(EntityCommand about, long revision, Duration atMost) {
+        var current = node.pipelineOf(about.entity()).version().shownRevision();
+        return current > revision
+                ? CompletableFuture.completedFuture(current)
+                : changed.copy().completeOnTimeout(revision, atMost.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void onChange() {
+        var before = changed;
+        changed = new CompletableFuture<>();
+        before.complete(Long.MAX_VALUE);
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.testkit.simulation.Application;
 import dev.parvi.testkit.simulation.Seeds;
@@ -68,9 +69,12 @@ public final class Simulation {
         return simulation;
     }
 
-    /** Adds consumers. They may wait for their commands, but not for other threads. */
+    /** Adds consumers and processes. They may wait for their commands, but not for other threads. */
     public Simulation with(EventConsumer<?>... more) {
         consumers.addAll(List.of(more));
+        for (var consumer : more)
+            if (consumer instanceof DurableProcess<?, ?> process)
+                entities.putIfAbsent(process.type().name(), process.entity());
         return this;
     }
 

@@ -1,5 +1,6 @@
 package dev.parvi.core.delivery;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.parvi.core.lists.ListPages;
 import dev.parvi.core.logs.Logs;
@@ -16,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -43,6 +45,7 @@ public final class CommandSender implements DeliveryClient {
     private final Queue<EntityCall> arrived = new ConcurrentLinkedQueue<>();
     private final Queue<StepRun> runs = new ConcurrentLinkedQueue<>();
     private final Queue<ListRead> lists = new ConcurrentLinkedQueue<>();
+    private final Queue<Marker> markers = new ConcurrentLinkedQueue<>();
     private final ListPages pages = new ListPages();
     private final Queue<Runnable> reports = new ConcurrentLinkedQueue<>();
     private final Map<String, ArrayDeque<EntityCall>> byReceiver = new LinkedHashMap<>();
@@ -86,7 +89,7 @@ public final class CommandSender implements DeliveryClient {
         return host.run(() -> activity.run(code));
     }
 
-    DeliveryContext context() {
+    public DeliveryContext context() {
         return context;
     }
 
@@ -113,6 +116,33 @@ public final class CommandSender implements DeliveryClient {
         host.wake();
         if (isClosed) throw DeliveryContext.ended();
         return Failures.await(added.result());
+    }
+
+    private record Marker(String name, CompletableFuture<Boolean> answer) {}
+
+    @Override
+    public boolean isAfter(String marker) {
+        var added = new Marker(marker, new CompletableFuture<>());
+        markers.add(added);
+        host.wake();
+        if (isClosed) throw DeliveryContext.ended();
+        return Failures.await(added.answer);
+    }
+
+    /** Commands that were sent before the marker count as repeated only when they have their outcomes. */
+    private boolean isAnswered(Marker marker) {
+        if (!steps.isReady() || plan.isRepeating() && !byReceiver.isEmpty()) return false;
+        var isRecorded = !steps.resultsOf(marker.name).isEmpty();
+        var isAfter = isRecorded || !plan.isRepeating();
+        if (isAfter && !isRecorded)
+            answers.onGiven(StepResult.newBuilder().setName(marker.name).setValue(ByteString.EMPTY));
+        run(() -> marker.answer.complete(isAfter));
+        return true;
+    }
+
+    @Override
+    public Optional<WorkerHost> host() {
+        return Optional.of(host);
     }
 
     @Override
@@ -159,6 +189,7 @@ public final class CommandSender implements DeliveryClient {
         byReceiver.values().removeIf(Queue::isEmpty);
         lists.removeIf(list -> list.hasEnded(host, context.stored(), steps, answers));
         runs.removeIf(run -> run.hasEnded(context, now));
+        markers.removeIf(this::isAnswered);
         var next = Tick.NEVER;
         var unplanned = new ArrayList<Intent>();
         var isSending = !lists.isEmpty();
@@ -201,7 +232,7 @@ public final class CommandSender implements DeliveryClient {
 
     /** Returns whether the consumer waits for nothing. */
     boolean isIdle() {
-        return byReceiver.isEmpty() && arrived.isEmpty() && runs.isEmpty() && lists.isEmpty();
+        return byReceiver.isEmpty() && arrived.isEmpty() && runs.isEmpty() && lists.isEmpty() && markers.isEmpty();
     }
 
     /** Returns whether all commands wait for receivers that are not available. */
@@ -224,6 +255,7 @@ public final class CommandSender implements DeliveryClient {
         byReceiver.values().forEach(queue -> queue.forEach(each -> open.add(each.answer())));
         for (var next = arrived.poll(); next != null; next = arrived.poll()) open.add(next.answer());
         for (var list = lists.poll(); list != null; list = lists.poll()) open.add(list.page());
+        for (var marker = markers.poll(); marker != null; marker = markers.poll()) open.add(marker.answer);
         byReceiver.clear();
         if (!open.isEmpty()) run(() -> open.forEach(each -> each.completeExceptionally(failure)));
     }

@@ -14,7 +14,7 @@ public final class Delivery {
     private final CommandSender sender;
     private final DeliveryContext context;
     private final Runnable interrupt;
-    private final long endsAt;
+    private long endsAt;
 
     private volatile boolean hasReturned;
     private boolean isLate;
@@ -43,6 +43,7 @@ public final class Delivery {
     public long advance(Tick now) {
         var next = Tick.NEVER;
         try {
+            if (context.takeProgress()) endsAt = now.after(TIMEOUT);
             if (!isLate && now.uptime() >= endsAt) timeOut();
             var hasEnded = context.end().isDone();
             // Commands that the consumer's code has sent before it failed still get their outcomes.

@@ -3,6 +3,7 @@ package dev.parvi.core.delivery;
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.protobuf.StepResult;
+import java.util.Optional;
 
 /** Does what a consumer asks of its {@link DeliveryContext}. The methods of this interface block the thread of the consumer. */
 public interface DeliveryClient extends EntityClient {
@@ -11,6 +12,16 @@ public interface DeliveryClient extends EntityClient {
 
     /** Returns the state of the entity just after the event. */
     Message state();
+
+    /** Returns the answer of {@link dev.parvi.entity.EventContext#isAfter} for a name in its stored form. */
+    default boolean isAfter(String marker) {
+        return true;
+    }
+
+    /** Returns what surrounds the worker, unless a test delivers the event without one. */
+    default Optional<WorkerHost> host() {
+        return Optional.empty();
+    }
 
     /** Returns whether the event before this one is no longer stored. */
     default boolean followsRemovedEvents() {

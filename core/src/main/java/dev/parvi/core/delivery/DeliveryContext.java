@@ -11,6 +11,7 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.KeySpelling;
@@ -23,6 +24,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.process.ProcessHost;
 import dev.parvi.protobuf.EventsRemoved;
 import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.Tombstone;
@@ -36,8 +38,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * The context of one delivery of an event, on a node, in the testkit and in the drill. Gives commands their keys, gathers the changes of timers, and
  * determines the end of the delivery. Thread-safe.
  */
-public final class DeliveryContext implements EventContext {
+public final class DeliveryContext implements ProcessHost {
     /** Whether a class overrides {@code startedFromState}. A generated proxy, which has "$$" in its name, overrides every method. */
     private static final ClassValue<Boolean> TAKES_STATE = new ClassValue<>() {
         @Override
@@ -76,6 +81,8 @@ public final class DeliveryContext implements EventContext {
     private final AtomicInteger open = new AtomicInteger(1);
 
     private final CompletableFuture<Void> end = new CompletableFuture<>();
+    private final AtomicBoolean hasProgress = new AtomicBoolean();
+    private final Map<String, Boolean> markers = new ConcurrentHashMap<>();
     private volatile boolean hasAwaited;
     private volatile boolean isForced;
     private volatile boolean startsFromState;
@@ -248,6 +255,69 @@ public final class DeliveryContext implements EventContext {
     }
 
     @Override
+    public boolean isAfter(String change) {
+        requireOutsideOfSteps();
+        if (end.isDone()) throw ended();
+        var name = "?" + ScheduledCommands.stored("marker", change);
+        // Waiting within computeIfAbsent would block other threads without a future.
+        var known = markers.get(name);
+        if (known != null) return known;
+        boolean isAfter = failingWith(() -> client.isAfter(name));
+        markers.put(name, isAfter);
+        return isAfter;
+    }
+
+    @Override
+    public void forEach(ListQuery list, Function<String, ? extends CompletableFuture<?>> visit) {
+        forEach(
+                list.request(),
+                visit,
+                progress -> client.host()
+                        .ifPresent(host -> host.observer().inform("is at " + progress + " for " + stored.log())));
+    }
+
+    @Override
+    public void forEach(
+            ListQuery.Request list,
+            Function<String, ? extends CompletableFuture<?>> visit,
+            Consumer<String> onProgress) {
+        FanOut.run(this, list, visit, onProgress);
+    }
+
+    @Override
+    public void onProgress() {
+        hasProgress.set(true);
+    }
+
+    /** Returns whether {@link #onProgress} was called since the last call of this method. */
+    boolean takeProgress() {
+        return hasProgress.getAndSet(false);
+    }
+
+    @Override
+    public int callsPerTurn() {
+        return client.host().map(WorkerHost::callsPerTurn).orElse(CALLS_PER_TURN);
+    }
+
+    @Override
+    public RuntimeException differs(String how) {
+        return Withheld.differing(how);
+    }
+
+    @Override
+    public void onFailedAttempt(String sentence, boolean isLast) {
+        client.host().map(WorkerHost::observer).ifPresent(observer -> {
+            observer.warn(sentence);
+            if (!isLast) observer.onStepRetried();
+        });
+    }
+
+    @Override
+    public @Nullable EntityType<?, ?> typeOf(String name) {
+        return client.host().map(host -> host.type(name)).orElse(null);
+    }
+
+    @Override
     public int attempt() {
         var step = DurableStep.running();
         if (step == null) throw new IllegalStateException("only the code of a step has an attempt");
@@ -350,10 +420,10 @@ public final class DeliveryContext implements EventContext {
         var own = KeySpelling.unquoted(command.idempotencyKey());
         var isOwn = !own.isEmpty() && !own.startsWith(EntityCommand.GENERATED_KEY_PREFIX);
         // A chosen key is its own cause: any of the events that share it may be the first.
-        var hasCause = EventKeys.isNamed(stored) && !place.isEmpty() && !isOwn;
+        var hasCause = EventKeys.isNamed(stored) && !place.isEmpty();
         return command.withKey(isOwn ? command.idempotencyKey() : derived, false)
                 .withOrigin(origin)
-                .withCauseKey(hasCause ? key + place : "");
+                .withCauseKey(isOwn ? "" : hasCause && command.causeKey().isEmpty() ? key + place : command.causeKey());
     }
 
     /** @param number such as "/0/", counted among the commands for the same entity */
@@ -384,7 +454,7 @@ public final class DeliveryContext implements EventContext {
     }
 
     boolean hasAwaited() {
-        return hasAwaited;
+        return hasAwaited || consumer.type().isProcess();
     }
 
     /** Records that an operator has forced the event. */
@@ -392,6 +462,7 @@ public final class DeliveryContext implements EventContext {
         isForced = true;
     }
 
+    @Override
     public boolean isForced() {
         return isForced;
     }

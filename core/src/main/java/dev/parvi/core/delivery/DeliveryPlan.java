@@ -64,6 +64,11 @@ final class DeliveryPlan {
         hasExpired = true;
     }
 
+    /** Returns whether an earlier delivery has recorded something that this one has not repeated yet. */
+    boolean isRepeating() {
+        return !missing().isEmpty();
+    }
+
     private boolean mayAdd() {
         return context.isForced() || erased.isEmpty() && missing().isEmpty();
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Value;
 import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.entity.ResultValues;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.loading.ContextLoader;

@@ -168,6 +168,7 @@ final class ScheduledCommands {
      * it had in an earlier delivery, or one that none had: with the key of another command, it would let that one take effect again.
      */
     synchronized List<PlannedStep> steps(Collection<PlannedStep> earlier) {
+        if (changes.isEmpty()) return List.of();
         var unclaimed = new LinkedHashSet<>(earlier);
         var moved = steps().stream()
                 .filter(step -> !unclaimed.remove(step) && step.getName().startsWith(UNNAMED))

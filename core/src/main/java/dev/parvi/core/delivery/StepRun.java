@@ -107,6 +107,7 @@ final class StepRun {
     }
 
     void start(Tick now) {
+        host.beforeStep();
         var started = host.watch(new CompletableFuture<Attempt>());
         attempt = started;
         number = 1

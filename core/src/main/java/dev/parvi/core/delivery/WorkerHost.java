@@ -8,6 +8,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Rejection;
+import dev.parvi.process.ProcessHost;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.SnapshotRecord;
 import java.util.List;
@@ -42,6 +43,11 @@ public interface WorkerHost {
 
     int idBytesMax();
 
+    /** See {@link ProcessHost#callsPerTurn}. */
+    default int callsPerTurn() {
+        return ProcessHost.CALLS_PER_TURN;
+    }
+
     /** Returns the number of events that the worker may deliver at a time, at least 2. */
     int deliveriesMax();
 
@@ -62,6 +68,9 @@ public interface WorkerHost {
 
     /** Reports that the worker of a quarter is divided and has nothing left to do. It then ends. Called on any thread. */
     default void onReplaced() {}
+
+    /** Throws if the code of steps must not run here. */
+    default void beforeStep() {}
 
     /** Runs code that may block, such as that of a consumer, outside of {@link dev.parvi.core.workers.Worker#advance}. The result interrupts it. */
     Runnable run(Runnable code);
@@ -98,6 +107,9 @@ public interface WorkerHost {
         /** Reports that the last attempt of a step has failed. */
         default void onGivenUp(String event, String step, String reason) {}
 
+        /** Reports that an attempt of a step of a process has failed, and that another one follows. */
+        default void onStepRetried() {}
+
         /** Reports the start of an attempt to send the command of a timer. */
         default Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {
             return Activity.within(command.trace());
@@ -114,6 +126,9 @@ public interface WorkerHost {
 
         /** @param sentence without the name of the worker */
         default void warn(String sentence) {}
+
+        /** Reports the progress of long work, in a sentence as for {@link #warn}. */
+        default void inform(String sentence) {}
 
         /** Reports that a part has completed a step. For events, this happens regularly, also if there are none. */
         default void onProgress(Part part) {}

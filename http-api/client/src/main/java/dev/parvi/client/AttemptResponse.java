@@ -37,6 +37,18 @@ record AttemptResponse(int status, HttpHeaders headers, byte[] body) {
         return etag.matches() ? Long.parseLong(etag.group(1)) : 0;
     }
 
+    boolean hasRevision() {
+        return !header("ETag").isEmpty();
+    }
+
+    boolean isFromProcess() {
+        return !header("Location").isEmpty() && !header("Idempotency-Key").isEmpty();
+    }
+
+    boolean isResultOfProcess() {
+        return header("Process-Ended").equals("true");
+    }
+
     boolean mayBeOutdated() {
         return header("Possibly-Outdated").equals("true");
     }

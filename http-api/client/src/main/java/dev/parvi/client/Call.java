@@ -1,12 +1,15 @@
 package dev.parvi.client;
 
+import com.google.protobuf.Empty;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param revision the expected revision of the entity for a command, the lowest acceptable one for a query, or {@link #ANY_REVISION}
  * @param reading converts a successful response
  * @param otherwise the value if the node has nothing stored under the key, or null if that is a failure
+ * @param condition what a reply must meet, or null for any
+ * @param onlyStarts whether the call does not wait for the end of its process
  */
 record Call<R>(
         ParviClient parvi,
@@ -31,25 +36,76 @@ record Call<R>(
         long revision,
         Duration timeout,
         Function<AttemptResponse, R> reading,
-        @Nullable R otherwise) {
+        @Nullable R otherwise,
+        @Nullable Predicate<R> condition,
+        boolean onlyStarts) {
     static final long ANY_REVISION = -1;
 
     private static final int KEY_LENGTH_MAX = 256;
 
+    Call(
+            ParviClient parvi,
+            String method,
+            String path,
+            byte @Nullable [] body,
+            String mediaType,
+            String key,
+            long revision,
+            Duration timeout,
+            Function<AttemptResponse, R> reading,
+            @Nullable R otherwise) {
+        this(parvi, method, path, body, mediaType, key, revision, timeout, reading, otherwise, null, false);
+    }
+
+    Call<R> until(Predicate<R> other) {
+        return new Call<>(
+                parvi, method, path, body, mediaType, key, revision, timeout, reading, otherwise, other, false);
+    }
+
+    Call<Empty> withoutWaiting() {
+        return new Call<>(
+                parvi,
+                method,
+                path,
+                body,
+                mediaType,
+                key,
+                revision,
+                timeout,
+                any -> Empty.getDefaultInstance(),
+                null,
+                null,
+                true);
+    }
+
     Call<R> withKey(String other) {
         if (other.isBlank() || other.length() > KEY_LENGTH_MAX || !other.chars().allMatch(c -> c >= ' ' && c <= '~'))
             throw new IllegalArgumentException("key: must have 1 to 256 printable ASCII characters");
-        return new Call<>(parvi, method, path, body, mediaType, other, revision, timeout, reading, otherwise);
+        return new Call<>(
+                parvi,
+                method,
+                path,
+                body,
+                mediaType,
+                other,
+                revision,
+                timeout,
+                reading,
+                otherwise,
+                condition,
+                onlyStarts);
     }
 
     Call<R> ifRevision(long other) {
         if (other < 0) throw new IllegalArgumentException("revision: must be at least 0");
-        return new Call<>(parvi, method, path, body, mediaType, key, other, timeout, reading, otherwise);
+        return new Call<>(
+                parvi, method, path, body, mediaType, key, other, timeout, reading, otherwise, condition, onlyStarts);
     }
 
     Call<R> within(Duration other) {
         ClientOptions.requirePositive("timeout", other);
-        return new Call<>(parvi, method, path, body, mediaType, key, revision, other, reading, otherwise);
+        return new Call<>(
+                parvi, method, path, body, mediaType, key, revision, other, reading, otherwise, condition, onlyStarts);
     }
 
     Call<Approximate<R>> approximate() {
@@ -63,7 +119,11 @@ record Call<R>(
                 revision,
                 timeout,
                 answer -> new Approximate<>(reading.apply(answer), answer.mayBeOutdated()),
-                otherwise == null ? null : new Approximate<>(otherwise, false));
+                otherwise == null ? null : new Approximate<>(otherwise, false),
+                condition == null
+                        ? null
+                        : reply -> Objects.requireNonNull(condition).test(reply.reply()),
+                false);
     }
 
     boolean isQuery() {
@@ -97,8 +157,12 @@ record Call<R>(
         }
     }
 
-    /** Creates the HTTP request for one attempt. */
-    HttpRequest request(int node, Duration attempt) {
+    /**
+     * Creates the HTTP request for one attempt.
+     *
+     * @param unchanged the revision of a reply that has not met the condition, or {@link #ANY_REVISION}
+     */
+    HttpRequest request(int node, Duration attempt, long unchanged) {
         var request = HttpRequest.newBuilder(parvi.nodes().resolve(node, path))
                 .setHeader("Request-Timeout", seconds(Backoff.atNode(attempt)));
         if (!mediaType.isEmpty()) request.setHeader("Accept", mediaType);
@@ -108,6 +172,10 @@ record Call<R>(
         if (!key.isEmpty()) request.setHeader("Idempotency-Key", key);
         if (revision != ANY_REVISION)
             request.setHeader(isQuery() ? "Min-Revision" : "If-Match", "\"" + revision + "\"");
+        if (onlyStarts) request.setHeader("Prefer", "respond-async");
+        if (unchanged != ANY_REVISION)
+            request.setHeader("If-None-Match", "\"" + unchanged + "\"")
+                    .setHeader("Prefer", "wait=" + (attempt.toSeconds() + 1));
         parvi.addHeaders(request);
         return request.build();
     }

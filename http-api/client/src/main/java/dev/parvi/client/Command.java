@@ -1,5 +1,6 @@
 package dev.parvi.client;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,10 @@ public final class Command<R extends Message> {
     /** Sets the timeout, including all attempts. */
     public Command<R> within(Duration timeout) {
         return new Command<>(call.within(timeout));
+    }
+
+    Command<Empty> withoutWaiting() {
+        return new Command<>(call.withoutWaiting());
     }
 
     /** Returns the idempotency key. Store it before sending if this process may end before the reply arrives. */

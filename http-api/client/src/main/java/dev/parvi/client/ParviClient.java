@@ -108,6 +108,11 @@ public final class ParviClient implements AutoCloseable {
         return new Query<>(path.call(this, id, request, replyPrototype));
     }
 
+    /** Returns the command {@code Run} of a process in a form that ends when the process has started. Generated clients call it. */
+    public Command<Empty> withoutWaiting(Command<?> run) {
+        return run.withoutWaiting();
+    }
+
     /** Creates a command that deletes an entity permanently, if its type allows that. Later requests are rejected as {@code deleted}. */
     public Command<Empty> deletion(String type, String id) {
         var path = "/" + encoded("type", type) + "/" + encoded("id", id);

@@ -1,8 +1,8 @@
 package dev.parvi.client;
 
 /**
- * A call or a stream failed. The subclass determines how to react: {@link RejectedException}, {@link NotServingException} or {@link
- * OutcomeUnknownException}. An exception of this class itself reports an invalid response.
+ * A call or a stream failed. The subclass determines how to react: {@link RejectedException}, {@link NotServingException}, {@link
+ * OutcomeUnknownException} or {@link StillWaitingException}. An exception of this class itself reports an invalid response.
  */
 public class ParviException extends RuntimeException {
     private final Problem problem;

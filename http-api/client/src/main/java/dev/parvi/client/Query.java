@@ -2,6 +2,7 @@ package dev.parvi.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** A query for an entity. It changes nothing, so it can be sent any number of times. */
 public final class Query<R> {
@@ -22,6 +23,11 @@ public final class Query<R> {
      */
     public Query<Approximate<R>> atLeast(long revision) {
         return new Query<>(call.ifRevision(revision).approximate());
+    }
+
+    /** Waits until the reply meets a condition, which is tested at each change of the entity. Throws {@link StillWaitingException} after the timeout. */
+    public Query<R> until(Predicate<R> condition) {
+        return new Query<>(call.until(condition));
     }
 
     /** Sends the query and waits for the reply. Throws {@link RejectedException} or {@link NotServingException}. */

@@ -6,6 +6,8 @@ package dev.parvi.client;
  */
 enum RetryAdvice {
     COMPLETED,
+    /** The process still runs, or the entity has not changed. */
+    WAITING,
     /** Final. This attempt has stored nothing. */
     REFUSED,
     /** Final. This attempt may have stored something. */
@@ -15,6 +17,8 @@ enum RetryAdvice {
     /** Retryable. This attempt may have stored something. */
     AGAIN_UNKNOWN;
 
+    private static final int ACCEPTED = 202;
+    private static final int NOT_MODIFIED = 304;
     private static final int REQUEST_TIMEOUT = 408;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int BAD_GATEWAY = 502;
@@ -25,6 +29,8 @@ enum RetryAdvice {
      * @param mediaType the media type of a reply, or an empty string if it has no body. A response with another type is not from a node
      */
     static RetryAdvice of(AttemptResponse answer, String mediaType) {
+        if (answer.status() == ACCEPTED && answer.isFromProcess()
+                || answer.status() == NOT_MODIFIED && answer.hasRevision()) return WAITING;
         if (answer.isSuccess()) return mediaType.isEmpty() || answer.is(mediaType) ? COMPLETED : BROKEN;
         var problem = answer.problem();
         return problem.code().isEmpty() ? ofProxy(answer.status()) : ofNode(problem, answer);

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * one attempt at a time. If its outcome is unknown, it remains unknown until another attempt completes.
  */
 final class RetryingCall<R> {
+    private static final Duration WAITING_EVERY = Duration.ofMillis(500);
+
     private final Call<R> call;
     private final ParviClient parvi;
     private final NodeRotation nodes;
@@ -27,6 +29,12 @@ final class RetryingCall<R> {
 
     private int attempts;
     private boolean isUnknown;
+
+    /** Whether a node has answered that the process still runs, or with a reply that does not meet the condition. */
+    private boolean isWaiting;
+
+    private long unchanged = Call.ANY_REVISION;
+    private long attemptNanos;
     private Problem latest = Problem.ofSilence("no attempt was made");
     private @Nullable Future<?> current;
 
@@ -56,10 +64,11 @@ final class RetryingCall<R> {
             return;
         }
         attempts++;
+        attemptNanos = System.nanoTime();
         var time = Backoff.attempt(left);
         HttpRequest request;
         try {
-            request = call.request(nodes.current(), time);
+            request = call.request(nodes.current(), time, unchanged);
         } catch (RuntimeException noToken) {
             fail(noToken);
             return;
@@ -81,10 +90,13 @@ final class RetryingCall<R> {
 
     private void onAnswer(AttemptResponse answer) {
         var verdict = RetryAdvice.of(answer, call.mediaType());
-        if (verdict != RetryAdvice.COMPLETED) latest = answer.problem();
+        if (verdict != RetryAdvice.COMPLETED && verdict != RetryAdvice.WAITING) latest = answer.problem();
         switch (verdict) {
-            case COMPLETED ->
-                complete(new Reply<>(call.reading().apply(answer), answer.revision(), call.key(), answer.isReplayed()));
+            case COMPLETED -> onReply(answer);
+            case WAITING -> {
+                if (call.onlyStarts()) onReply(answer);
+                else waitOn(answer);
+            }
             case REFUSED -> onRefusal(answer);
             case BROKEN -> {
                 isUnknown = true;
@@ -98,6 +110,24 @@ final class RetryingCall<R> {
         }
     }
 
+    private void onReply(AttemptResponse answer) {
+        var value = call.reading().apply(answer);
+        var condition = call.condition();
+        if (condition == null || condition.test(value))
+            complete(new Reply<>(value, answer.revision(), call.key(), answer.isReplayed()));
+        else waitOn(answer);
+    }
+
+    /** A node that has answered at once without a change does not wait for this request, so the client does. */
+    private void waitOn(AttemptResponse answer) {
+        var isNew = call.isQuery() && unchanged != answer.revision();
+        if (call.isQuery()) unchanged = answer.revision();
+        isWaiting = true;
+        attempts = 1;
+        latest = Problem.ofSilence(call.isQuery() ? "no reply has met the condition" : "the process still runs");
+        after(isNew ? Duration.ZERO : WAITING_EVERY.minusNanos(System.nanoTime() - attemptNanos));
+    }
+
     /**
      * Most rejections are not stored, so an earlier attempt without an answer could still be executed after it. The exception is a key that
      * belongs to another command, because that follows from stored data.
@@ -108,7 +138,10 @@ final class RetryingCall<R> {
         var otherwise = call.otherwise();
         if (otherwise != null && latest.code().equals("unknown-key"))
             complete(new Reply<>(otherwise, answer.revision(), "", false));
-        else if (isUnknown && !call.isQuery() && !latest.code().equals("key-reused")) giveUp();
+        else if ((isUnknown || isWaiting)
+                && !call.isQuery()
+                && !latest.code().equals("key-reused")
+                && !answer.isResultOfProcess()) giveUp();
         else fail(new RejectedException(description(), latest, call.key()));
     }
 
@@ -128,7 +161,10 @@ final class RetryingCall<R> {
         var pause = Backoff.max(Backoff.atLeast(asked, random), Backoff.pause(attempts - 1, random));
         var now = System.nanoTime();
         nodes.leave(pause, now);
-        var wait = nodes.pause(now);
+        after(nodes.pause(now));
+    }
+
+    private void after(Duration wait) {
         if (wait.compareTo(left()) >= 0) {
             giveUp();
             return;
@@ -139,17 +175,19 @@ final class RetryingCall<R> {
     }
 
     private void giveUp() {
-        fail(
-                isUnknown && !call.isQuery()
-                        ? new OutcomeUnknownException(
-                                description()
-                                        + (latest.code().equals("key-expired")
-                                                ? ""
-                                                : "; it may have been executed, send it again with the key "
-                                                        + call.key()),
-                                latest,
-                                call.key())
-                        : new NotServingException(description() + "; nothing was stored", latest, call.key()));
+        if (isWaiting) fail(new StillWaitingException(call + ": " + latest, latest, call.key()));
+        else
+            fail(
+                    isUnknown && !call.isQuery()
+                            ? new OutcomeUnknownException(
+                                    description()
+                                            + (latest.code().equals("key-expired")
+                                                    ? ""
+                                                    : "; it may have been executed, send it again with the key "
+                                                            + call.key()),
+                                    latest,
+                                    call.key())
+                            : new NotServingException(description() + "; nothing was stored", latest, call.key()));
     }
 
     private synchronized void close() {

@@ -7,6 +7,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.UnknownEnumValue;
 import dev.parvi.http.admission.Admission;
+import dev.parvi.http.admission.Permit;
 import dev.parvi.http.exchange.Allow;
 import dev.parvi.http.exchange.BodyFormat;
 import dev.parvi.http.exchange.HttpProblem;
@@ -21,8 +22,10 @@ import dev.parvi.http.responses.BodyReader;
 import dev.parvi.http.responses.PendingAnswer;
 import dev.parvi.http.routes.Target;
 import dev.parvi.http.streams.EntityHistory;
+import dev.parvi.process.Waits;
 import dev.parvi.traces.RequestSpan;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
@@ -165,8 +168,52 @@ public final class EntityCalls {
                 return CompletableFuture.completedFuture(response(readOnly.get(), request, shown));
             return admissionFilter
                     .enter(Admission.Work.TIMED, pending, head.timeout())
-                    .thenCompose(permit -> retries.ask(sender, command, deadlineNanos, permit::waits))
-                    .thenApply(outcome -> response(outcome, request, shown));
+                    .thenCompose(permit -> {
+                        var asked = retries.ask(sender, command, deadlineNanos, permit::waits);
+                        return mayWait(command)
+                                ? asked.thenCompose(outcome -> outcome instanceof CommandOutcome.Completed first
+                                        ? waited(sender, command, first, permit)
+                                                .thenApply(last -> last.map(
+                                                                ended -> marked(ended, response(ended, request, shown)))
+                                                        .orElseGet(this::stillRunning))
+                                        : CompletableFuture.completedFuture(response(outcome, request, shown)))
+                                : asked.thenApply(outcome -> response(outcome, request, shown));
+                    });
+        }
+
+        private boolean mayWait(EntityCommand command) {
+            return command.type().isRun(command.method())
+                    || !head.ifNoneMatch().isEmpty() && head.preferredWait().isPresent();
+        }
+
+        /** Waits for the end of a process, or until the entity of a query has another revision. There is no outcome only if a process still runs. */
+        private CompletableFuture<Optional<CommandOutcome>> waited(
+                EntityClient sender, EntityCommand command, CommandOutcome.Completed first, Permit permit) {
+            permit.waits();
+            var endNanos =
+                    startedNanos + head.preferredWait().orElse(head.timeout()).toNanos();
+            var until = command.withDeadline(Instant.now().plusNanos(endNanos - System.nanoTime()));
+            var waits = new Waits(
+                    query -> retries.ask(sender, query, endNanos, () -> {}),
+                    (about, revision, atMost) -> history.awaitHead(about.type(), about.id(), revision, atMost),
+                    retries::isEnding);
+            return command.method().isQuery()
+                    ? waits.until(until, first, reply -> !head.isAtRevision(reply.revision()))
+                            .thenApply(changed -> changed.or(() -> Optional.of(first)))
+                    : waits.resultOf(until, first);
+        }
+
+        /** Unlike other rejections, that of a process is stored, so a client that has lost an earlier answer can rely on it. */
+        private HttpResponse marked(CommandOutcome outcome, HttpResponse response) {
+            var isResult = !target.route().method().isQuery()
+                    && outcome instanceof Rejection rejection
+                    && rejection.code().isForAuthors();
+            return isResult ? Answers.ofEndedProcess(response) : response;
+        }
+
+        private HttpResponse stillRunning() {
+            pending.setCountedAs(ProblemKind.STILL_RUNNING.code());
+            return Answers.stillRunning(key, RequestPath.ofEntity(target.route().type(), target.id()));
         }
 
         private void chooseFormat(BodyFormat sent) {

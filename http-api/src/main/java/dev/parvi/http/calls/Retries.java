@@ -57,6 +57,10 @@ public final class Retries {
         endNanos = System.nanoTime() + limit.toNanos();
     }
 
+    public boolean isEnding() {
+        return endNanos != Long.MAX_VALUE;
+    }
+
     /** Stops the sweep, and ends all waiting requests now. Works without the actor system. */
     public void stop() {
         sweeper.cancel();

@@ -15,10 +15,11 @@ import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
 public final class Cors {
     /** The request headers that are always allowed, even if the preflight request does not name them. */
     private static final String SENT = "Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match,"
-            + " Last-Event-ID, Min-Revision, Request-Timeout, traceparent, tracestate";
+            + " Last-Event-ID, Min-Revision, Prefer, Request-Timeout, traceparent, tracestate";
     /** The response headers that a page could not read otherwise. */
     private static final String SHOWN =
-            "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Parvi-Revision, Possibly-Outdated, Retry-After, Unreadable-Fields";
+            "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Location, Parvi-Revision, Possibly-Outdated, Process-Ended,"
+                    + " Retry-After, Unreadable-Fields";
 
     private static final HttpHeader VARY = new RawHeader("Vary", "Origin");
     private static final HttpHeader EXPOSE = new RawHeader("Access-Control-Expose-Headers", SHOWN);

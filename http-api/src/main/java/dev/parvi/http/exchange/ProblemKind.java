@@ -53,7 +53,10 @@ public enum ProblemKind {
     NOT_SERVING(503, "The entity is temporarily unavailable", true),
     OVERLOADED(503, "The node is overloaded", true),
     TOO_MANY_REQUESTS(429, "Too many requests", true),
-    OUTCOME_UNKNOWN(504, "The outcome is unknown", true);
+    OUTCOME_UNKNOWN(504, "The outcome is unknown", true),
+
+    /** Only gRPC and Connect show it as a problem, because they have no other form for this status. */
+    STILL_RUNNING(202, "The process still runs", true);
 
     /** Problems that cannot occur for an existing method, because its path and HTTP method are correct. */
     private static final Set<ProblemKind> ROUTING_PROBLEMS =
@@ -98,7 +101,7 @@ public enum ProblemKind {
      */
     static List<HttpContract.Problem> toContract(boolean isClosed) {
         return Stream.of(values())
-                .filter(kind -> isClosed || kind != UNAUTHENTICATED)
+                .filter(kind -> kind != STILL_RUNNING && (isClosed || kind != UNAUTHENTICATED))
                 .map(kind -> kind.toProblem(isClosed))
                 .toList();
     }

@@ -5,6 +5,7 @@ import dev.parvi.http.json.Text;
 import dev.parvi.traces.Traceparent;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.scaladsl.model.HttpHeader;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
@@ -22,6 +23,7 @@ import scala.collection.immutable.Seq;
  * @param trace a valid traceparent, or empty
  * @param accept the header as sent, or empty
  * @param lastEventId the last event that the client received from an interrupted stream, or empty
+ * @param prefer the header as sent, or empty
  */
 public record RequestHead(
         String key,
@@ -31,13 +33,16 @@ public record RequestHead(
         Duration timeout,
         String trace,
         String accept,
-        String lastEventId) {
+        String lastEventId,
+        String prefer) {
     /** The client accepts no outdated reply. */
     public static final long CURRENT = -1;
 
     private static final long NANOS = 1_000_000_000L;
     private static final int REVISION_DIGITS_MAX = 18;
     private static final Pattern MIN_REVISION = Pattern.compile("(?:W/(?=\"))?(\"?)(\\d{1,18})\\1");
+    private static final Pattern ASYNC = Pattern.compile("(?i)(^|,)\\s*respond-async\\s*($|[,;])");
+    private static final Pattern WAIT = Pattern.compile("(?i)(?:^|,)\\s*wait\\s*=\\s*\"?(\\d{1,9})");
     public static final int PRINCIPAL_LENGTH_MAX = 256;
 
     /** Parses the headers. Throws a {@link Refusal} that names the header if one is invalid. */
@@ -201,6 +206,15 @@ public record RequestHead(
         return QualityValue.named(accept, "text/event-stream") > QualityValue.named(accept, "application/json");
     }
 
+    /** Returns how long the client prefers to wait, as RFC 7240 defines it, but no longer than its timeout. Empty if it has no preference. */
+    public Optional<Duration> preferredWait() {
+        if (prefer.isEmpty()) return Optional.empty();
+        var wait = WAIT.matcher(prefer);
+        if (!wait.find()) return ASYNC.matcher(prefer).find() ? Optional.of(Duration.ZERO) : Optional.empty();
+        var time = Duration.ofSeconds(Long.parseLong(wait.group(1)));
+        return Optional.of(time.compareTo(timeout) < 0 ? time : timeout);
+    }
+
     /** Returns whether If-None-Match contains this revision. */
     public boolean isAtRevision(long revision) {
         return !ifNoneMatch.isEmpty() && matches(ifNoneMatch, "\"" + revision + '"');
@@ -234,6 +248,7 @@ public record RequestHead(
         private String trace = "";
         private String accept = "";
         private String lastEventId = "";
+        private String prefer = "";
 
         Reader(HttpSettings settings) {
             this.settings = settings;
@@ -249,6 +264,7 @@ public record RequestHead(
                 case "request-timeout" -> requestTimeout = single(header, requestTimeout);
                 case "traceparent" -> trace = Traceparent.valid(header.value());
                 case "last-event-id" -> lastEventId = single(header, lastEventId);
+                case "prefer" -> prefer = joined(prefer, header.value());
                 case "accept" -> accept = joined(accept, header.value());
                 case "content-encoding" -> requireIdentity(header.value());
                 default -> {}
@@ -283,7 +299,8 @@ public record RequestHead(
                             : timeout(requestTimeout, settings.waiting().requestTimeoutMax()),
                     trace,
                     accept,
-                    lastEventId);
+                    lastEventId,
+                    prefer);
         }
 
         private static void requireValid(String header, String value, int lengthMax) {

@@ -93,10 +93,14 @@ public final class RequestPath {
         return key;
     }
 
+    public static String ofEntity(EntityType<?, ?> type, String id) {
+        return "/" + type.name() + "/" + encoded(id);
+    }
+
     /** Returns the path of a command's outcome, or empty if a path cannot contain the key. */
     public static String ofOutcome(EntityType<?, ?> type, String id, String key) {
         if (key.equals(".") || key.equals("..")) return "";
-        return "/" + type.name() + "/" + encoded(id) + "/" + ReservedPaths.COMMANDS + "/" + encoded(key);
+        return ofEntity(type, id) + "/" + ReservedPaths.COMMANDS + "/" + encoded(key);
     }
 
     private static String encoded(String segment) {

@@ -49,7 +49,7 @@ public final class Codecs {
      */
     public static Codecs of(List<EntityType<?, ?>> types, int depthMax, Predicate<FieldDescriptor> isShown) {
         var packable = TypeRegistry.newBuilder();
-        for (var type : types) type.service().getFile().getMessageTypes().forEach(packable::add);
+        for (var type : types) type.packable().forEach(packable::add);
         var events = new IdentityHashMap<Descriptor, MessageShape>();
         for (var type : types) MessageShape.of(type.event().getDescriptorForType(), isShown, events);
         return new Codecs(packable.build(), depthMax, isShown, events);

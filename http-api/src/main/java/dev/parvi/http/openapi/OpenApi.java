@@ -173,7 +173,12 @@ public final class OpenApi {
                 field == null
                         ? responses.of(call, method.reply().getDescriptorForType(), caching)
                         : responses.of(call, field, caching));
-        paths.object(path).put(binding.method().toLowerCase(Locale.ROOT), operation);
+        paths.object(path).put(binding.method().toLowerCase(Locale.ROOT), withWaiting(type, method, operation));
+    }
+
+    private JsonObject withWaiting(EntityType<?, ?> type, Method method, JsonObject operation) {
+        if (type.isRun(method)) operation.object("responses").put("202", responses.stillRunning());
+        return operation;
     }
 
     /** Returns whether a query that is available with GET is also available with POST. */
@@ -200,8 +205,12 @@ public final class OpenApi {
         var operation = operation(type, method, id, call == Call.QUERY && RequestParameters.needsBody(request))
                 .put("parameters", parameters.of(call, request));
         if (call != Call.QUERY) operation.put("requestBody", bodies.ofRequest(request));
-        return operation.put(
-                "responses", responses.of(call, method.reply().getDescriptorForType(), caching(type, method, call)));
+        return withWaiting(
+                type,
+                method,
+                operation.put(
+                        "responses",
+                        responses.of(call, method.reply().getDescriptorForType(), caching(type, method, call))));
     }
 
     /** Returns the fields that all operations of the method share. */

@@ -47,6 +47,15 @@ final class Responses {
         return addProblems(responses, call);
     }
 
+    JsonObject stillRunning() {
+        var location = header("Location", "The path at which the process can be read.", text());
+        return new JsonObject()
+                .put(
+                        "description",
+                        "The process has started and still runs. Repeat the request to wait for its result.")
+                .put("headers", new JsonObject().put("Location", location).put("Idempotency-Key", key()));
+    }
+
     JsonObject ofDeletion() {
         var success = new JsonObject()
                 .put("description", "The entity is deleted.")

@@ -56,6 +56,7 @@ public final class Answers {
     private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
     private static final HttpProtocol PROTOCOL = HttpResponse.apply$default$4();
     private static final StatusCode OK = StatusCode.int2StatusCode(200);
+    private static final StatusCode ACCEPTED = StatusCode.int2StatusCode(202);
     private static final StatusCode NO_CONTENT = StatusCode.int2StatusCode(204);
     private static final StatusCode FOUND = StatusCode.int2StatusCode(302);
     private static final StatusCode NOT_MODIFIED = StatusCode.int2StatusCode(304);
@@ -155,6 +156,19 @@ public final class Answers {
     public static HttpResponse notModified(long revision, MethodRoute route) {
         return empty(
                 NOT_MODIFIED, with(etag(revision), with(route.caching(), with(VARY, with(Gzip.VARY, NO_HEADERS)))));
+    }
+
+    /** Returns the response to the start of a process that has not ended. */
+    public static HttpResponse stillRunning(String key, String path) {
+        var problem = HttpProblem.of(
+                ProblemKind.STILL_RUNNING,
+                "the process has started and still runs; send Run again to wait for its result");
+        var headers = with(new RawHeader("Location", path), keyed(with(NO_STORE, NO_HEADERS), key));
+        return (HttpResponse) empty(ACCEPTED, headers).addAttribute(PROBLEM, problem.withKey(key));
+    }
+
+    public static HttpResponse ofEndedProcess(HttpResponse rejection) {
+        return with(rejection, new RawHeader("Process-Ended", "true"));
     }
 
     public static HttpResponse rejected(Rejection rejection, String key) {

@@ -90,7 +90,7 @@ public record RpcStatus(Status status) {
             case REVISION_MISMATCH -> Code.ABORTED;
             case ENTITY_FAILED, QUARANTINED, INTERNAL -> Code.INTERNAL;
             case NOT_SERVING, OVERLOADED, BODY_TIMEOUT -> Code.UNAVAILABLE;
-            case OUTCOME_UNKNOWN -> Code.DEADLINE_EXCEEDED;
+            case OUTCOME_UNKNOWN, STILL_RUNNING -> Code.DEADLINE_EXCEEDED;
         };
     }
 

@@ -6,6 +6,7 @@ import com.google.rpc.ErrorDetailsProto;
 import dev.parvi.entity.EntityType;
 import dev.parvi.protobuf.HealthProto;
 import dev.parvi.protobuf.LiveProto;
+import dev.parvi.protobuf.schema.ProcessService;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +42,9 @@ public final class RpcServices {
     }
 
     private static void add(FileDescriptor file, Map<String, FileDescriptor> all) {
-        if (all.putIfAbsent(file.getName(), file) == null)
-            file.getDependencies().forEach(each -> add(each, all));
+        if (all.containsKey(file.getName())) return;
+        var whole = ProcessService.forClients(file);
+        all.put(file.getName(), whole);
+        whole.getDependencies().forEach(each -> add(each, all));
     }
 }

@@ -21,7 +21,7 @@ public record Retention(
         boolean isDeclared,
         @Nullable Duration keep,
         @Nullable Duration expireAfter) {
-    private static final String FOREVER = "forever";
+    static final String FOREVER = "forever";
     private static final Pattern TIME = Pattern.compile("([1-9]\\d{0,8}) ?([smhd])");
     private static final Map<String, ChronoUnit> UNITS =
             Map.of("s", ChronoUnit.SECONDS, "m", ChronoUnit.MINUTES, "h", ChronoUnit.HOURS, "d", ChronoUnit.DAYS);
@@ -32,7 +32,7 @@ public record Retention(
         return new Retention(
                 !options.getKeep().isEmpty() || !options.getExpireAfter().isEmpty(),
                 options.getKeep().equals(FOREVER) ? null : parse("keep", options.getKeep()),
-                parse("expire_after", options.getExpireAfter()));
+                parse(ProcessService.isProcess(service) ? "keep" : "expire_after", options.getExpireAfter()));
     }
 
     /** Returns null for an empty text. */

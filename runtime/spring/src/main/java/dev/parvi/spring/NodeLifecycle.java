@@ -1,5 +1,6 @@
 package dev.parvi.spring;
 
+import com.google.protobuf.Message;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,6 +140,13 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
                 if (!starting.isDone()) return starting.thenCompose(ended -> ask(command));
                 return node().map(started -> started.client().ask(command))
                         .orElseGet(() -> CompletableFuture.completedFuture(new NotServing(STARTING.reason())));
+            }
+
+            @Override
+            public CompletableFuture<CommandOutcome> askAndWait(EntityCommand command, Predicate<Message> condition) {
+                if (!starting.isDone()) return starting.thenCompose(ended -> askAndWait(command, condition));
+                return node().map(started -> started.client().askAndWait(command, condition))
+                        .orElseGet(() -> ask(command));
             }
 
             @Override

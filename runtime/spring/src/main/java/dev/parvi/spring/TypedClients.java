@@ -2,7 +2,9 @@ package dev.parvi.spring;
 
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
+import dev.parvi.process.DurableProcess;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.RuntimeBeanReference;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -10,15 +12,16 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProce
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.util.ClassUtils;
 
-/** Defines a bean of the generated client, such as {@code ItemClient}, for each bean of an entity, unless the application has one. */
+/** Defines a bean of the generated client, such as {@code ItemClient}, for each bean of an entity or a process, unless the application has one. */
 final class TypedClients implements BeanDefinitionRegistryPostProcessor {
-    private static final String ENTITY_SUFFIX = "Entity";
 
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
         var beans = (ConfigurableListableBeanFactory) registry;
-        var entities = beans.getBeanNamesForType(Entity.class, true, false);
-        if (entities.length == 0)
+        var entities = Stream.of(Entity.class, DurableProcess.class)
+                .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
+                .toList();
+        if (entities.isEmpty())
             throw new SetupFailure(
                     "The application has Parvi's starter, but no bean of an entity.",
                     "Annotate the class of each entity with @Component.");
@@ -29,12 +32,15 @@ final class TypedClients implements BeanDefinitionRegistryPostProcessor {
                     .ifPresent(client -> registry.registerBeanDefinition(client.getName(), definition(client)));
     }
 
-    /** The generator writes {@code ItemClient} beside {@code ItemEntity}, which directly extends {@link Entity}. */
+    /** The generator writes {@code ItemClient} beside {@code ItemEntity}, which directly extends {@link Entity}, and likewise for a process. */
     private static Optional<Class<?>> clientOf(Class<?> entity) {
         var base = entity;
-        while (base != null && base.getSuperclass() != Entity.class) base = base.getSuperclass();
-        if (base == null || !base.getName().endsWith(ENTITY_SUFFIX)) return Optional.empty();
-        var name = base.getName().substring(0, base.getName().length() - ENTITY_SUFFIX.length()) + "Client";
+        var isProcess = DurableProcess.class.isAssignableFrom(entity);
+        var suffix = isProcess ? "Process" : "Entity";
+        while (base != null && base.getSuperclass() != (isProcess ? DurableProcess.class : Entity.class))
+            base = base.getSuperclass();
+        if (base == null || !base.getName().endsWith(suffix)) return Optional.empty();
+        var name = base.getName().substring(0, base.getName().length() - suffix.length()) + "Client";
         return ClassUtils.isPresent(name, base.getClassLoader())
                 ? Optional.of(ClassUtils.resolveClassName(name, base.getClassLoader()))
                 : Optional.empty();

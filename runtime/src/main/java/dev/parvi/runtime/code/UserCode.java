@@ -4,6 +4,7 @@ import dev.parvi.core.fingerprint.Fingerprint;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.process.DurableProcess;
 import dev.parvi.runtime.config.LayeredSettings;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
@@ -34,6 +35,8 @@ public final class UserCode implements AutoCloseable {
     private final Map<String, Entity<?, ?>> entities = new TreeMap<>();
     private final Map<String, EventConsumer<?>> consumers = new TreeMap<>();
     private final Map<String, Object> handlers = new HashMap<>();
+    private final Map<String, EventConsumer<?>> created = new HashMap<>();
+    private final List<Instances> later = new ArrayList<>();
 
     private UserCode(LayeredSettings layers) {
         this.layers = layers;
@@ -50,10 +53,13 @@ public final class UserCode implements AutoCloseable {
             List<Entity<?, ?>> entities,
             List<EventConsumer<?>> consumers,
             Map<String, Object> handlers) {
-        if (entities.isEmpty()) throw StartFailure.usage("A node needs at least one entity.");
+        if (entities.isEmpty() && consumers.stream().noneMatch(DurableProcess.class::isInstance))
+            throw StartFailure.usage("A node needs at least one entity.");
         return filled(layers, code -> {
             entities.forEach(code::add);
+            code.addEntitiesOf(consumers);
             consumers.forEach(code::add);
+            code.requireFunctions();
             code.addHandlers(handlers);
             code.refuseSettingsInReplay();
             code.instances.requireUsable();
@@ -138,11 +144,29 @@ public final class UserCode implements AutoCloseable {
         addEntities(listed, given);
         refuseSettingsInReplay();
         addConsumers(listed, given, runsConsumers());
+        if (instances.problems().isEmpty()) requireFunctions();
         var named = new HashMap<String, Object>();
         for (var each : given)
             if (!(each instanceof Entity || each instanceof EventConsumer))
                 named.put(each.getClass().getName(), each);
         addHandlers(named);
+    }
+
+    private void addEntitiesOf(List<?> given) {
+        for (var each : given)
+            if (each instanceof DurableProcess<?, ?> process)
+                entities.putIfAbsent(process.type().name(), process.entity());
+    }
+
+    /** The generated entity of a process accepts Run, which nothing would continue. */
+    private void requireFunctions() {
+        for (var entity : entities.values())
+            if (entity.type().isProcess()
+                    && consumers.values().stream()
+                            .noneMatch(each -> each instanceof DurableProcess && each.type() == entity.type()))
+                throw StartFailure.usage(
+                        "The process " + entity.type() + " has no function: write a class that extends "
+                                + entity.type().service().getName() + "Process.");
     }
 
     private boolean runsConsumers() {
@@ -151,6 +175,7 @@ public final class UserCode implements AutoCloseable {
 
     private void addEntities(ListedClasses listed, List<Object> given) {
         for (var each : given) if (each instanceof Entity<?, ?> entity) add(entity);
+        addEntitiesOf(given);
         var replaced = Set.copyOf(entities.keySet());
         if (listed.entities().isEmpty() && entities.isEmpty())
             throw StartFailure.usage(
@@ -318,6 +343,18 @@ public final class UserCode implements AutoCloseable {
         return new ArrayList<>(consumers.values());
     }
 
+    /** Returns an instance of one of the consumers whose code can run. Throws {@link StartFailure} if its settings are missing. */
+    public synchronized EventConsumer<?> created(EventConsumer<?> consumer) {
+        if (!Instances.takesSettings(consumer.getClass())) return consumer;
+        return created.computeIfAbsent(consumer.name(), first -> {
+            var own = new Instances(layers);
+            later.add(own);
+            var instance = own.create(consumer.getClass());
+            own.requireUsable();
+            return instance.orElseThrow();
+        });
+    }
+
     /** Returns the handlers by the names that the settings use. A node that runs no consumers does not create any. */
     Map<String, Object> handlers() {
         return Map.copyOf(handlers);
@@ -325,6 +362,7 @@ public final class UserCode implements AutoCloseable {
 
     @Override
     public void close() {
+        later.forEach(Instances::close);
         instances.close();
     }
 }

@@ -12,6 +12,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerView;
 import dev.parvi.protobuf.ConsumersView;
@@ -66,6 +67,12 @@ public final class ConsumerAdmin {
                         purged.stream().map(Purger::nameOf))
                 .sorted()
                 .toList();
+    }
+
+    /** Returns whether the consumer runs the function of a process. */
+    public boolean isProcess(String name) {
+        return consumers.stream()
+                .anyMatch(each -> each instanceof DurableProcess && each.name().equals(name));
     }
 
     /** Returns all consumers with their waiting events, and the types with purges that wait. Reads the store. */

@@ -2,6 +2,8 @@ package dev.parvi.runtime.consumers;
 
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.removal.Purger;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.metrics.ConsumerMetrics;
 import dev.parvi.protobuf.ConsumersView;
 import dev.parvi.tasks.PeriodicTask;
@@ -9,9 +11,10 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.MemberStatus;
 
 /**
- * Periodically updates the metric for the lag of consumers, on the oldest member. The lag comes from the store, so it also grows if a consumer
+ * Periodically updates the metrics for the lag of consumers and the age of processes, on the oldest member. The lag comes from the store, so it also grows if a consumer
  * hangs or if no node runs it.
  */
 public final class ConsumerLag {
@@ -19,15 +22,18 @@ public final class ConsumerLag {
 
     private final Cluster cluster;
     private final ConsumerAdmin consumers;
+    private final ProcessAdmin processes;
 
-    private ConsumerLag(Cluster cluster, ConsumerAdmin consumers) {
+    private ConsumerLag(Cluster cluster, ConsumerAdmin consumers, ProcessAdmin processes) {
+        this.processes = processes;
         this.cluster = cluster;
         this.consumers = consumers;
     }
 
     /** Starts the updates, which continue until the result is closed. */
-    public static PeriodicTask start(Cluster cluster, ConsumerAdmin consumers, LongSupplier clockMillis) {
-        var lag = new ConsumerLag(cluster, consumers);
+    public static PeriodicTask start(
+            Cluster cluster, ConsumerAdmin consumers, ProcessAdmin processes, LongSupplier clockMillis) {
+        var lag = new ConsumerLag(cluster, consumers, processes);
         return PeriodicTask.every(INTERVAL, "consumer-lag", () -> lag.update(clockMillis));
     }
 
@@ -36,6 +42,23 @@ public final class ConsumerLag {
         for (var name : consumers.names()) {
             if (!isOldest) ConsumerMetrics.hideLag(name);
             else if (!Purger.isName(name)) consumers.view(name).ifPresent(view -> show(view, clockMillis.getAsLong()));
+        }
+        for (var type : processes.types())
+            if (isOldest && cluster.selfMember().status().equals(MemberStatus.up())) showAge(type, clockMillis);
+            else ConsumerMetrics.hideAge(type);
+    }
+
+    /** The last value remains while the index is built, or the process moves to another node. */
+    private void showAge(String type, LongSupplier clockMillis) {
+        try {
+            ConsumerMetrics.showAge(
+                    type,
+                    processes
+                            .oldest(type)
+                            .map(start -> clockMillis.getAsLong() - start.toEpochMilli())
+                            .orElse(0L));
+        } catch (NotServing | OutcomeUnknown unavailable) {
+            return;
         }
     }
 

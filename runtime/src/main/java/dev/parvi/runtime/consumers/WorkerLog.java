@@ -160,6 +160,16 @@ final class WorkerLog implements WorkerHost.Observer, AutoCloseable {
 
     /** Repeated lines are recognised by their pattern, so it contains the first word, which differs for each kind of warning. */
     @Override
+    public void onStepRetried() {
+        metrics.onStepRetried();
+    }
+
+    @Override
+    public void inform(String sentence) {
+        LOG.info("Consumer {}, slices {}, {}", consumer, slices, sentence);
+    }
+
+    @Override
     public void warn(String sentence) {
         var words = sentence.split(" ", 2);
         LOG.warn("Consumer {}, slices {}, " + words[0] + " {}", consumer, slices, words[1]);

@@ -39,6 +39,7 @@ public final class ConsumerRoutes {
         var entity = request.entityId();
         if (!consumers.names().contains(consumer)) return unknown(consumer);
         if (resolution == Resolution.SKIP && Purger.isName(consumer)) return unskippable();
+        if (resolution == Resolution.SKIP && consumers.isProcess(consumer)) return endless();
         return consumers.resolve(consumer, entity, revision, resolution)
                 ? Answer.json(200, json -> json.writeStringField("entity", entity))
                 : Answer.problem(
@@ -55,8 +56,16 @@ public final class ConsumerRoutes {
             return Answer.problem(
                     400, "invalid-position", "The position must be first or end, but is \"" + position + "\".");
         if (position.equals("end") && Purger.isName(consumer)) return unskippable();
+        if (position.equals("end") && consumers.isProcess(consumer)) return endless();
         consumers.reset(consumer, position.equals("end"));
         return Answer.json(200, json -> json.writeStringField("position", position));
+    }
+
+    private static Answer endless() {
+        return Answer.problem(
+                400,
+                "process-not-skipped",
+                "A process whose event is skipped would never end. Correct its code, force it, or cancel it with parvi processes.");
     }
 
     private static Answer unskippable() {

@@ -1,62 +1,79 @@
 package dev.parvi.runtime.management;
 
-import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.util.EntityName;
-import dev.parvi.protobuf.Topics;
-import dev.parvi.runtime.consumers.Timelines;
-import dev.parvi.runtime.consumers.Timetable;
-import java.util.List;
+import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.Rejection;
+import dev.parvi.protobuf.ProcessInfo.Status;
+import dev.parvi.protobuf.ProcessesView;
+import dev.parvi.runtime.config.NodeSettings;
+import dev.parvi.runtime.consumers.ProcessAdmin;
+import java.time.Instant;
+import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** The routes of the management port for processes: their timelines, their scheduled commands, and the topics of Kafka. */
+/** The routes of the management port that list and cancel processes. */
 public final class ProcessRoutes {
-    private static final int SCHEDULED = 100;
-    private static final int SCHEDULED_MAX = 1_000;
+    private static final long AGE_SECONDS_MAX = 1_000_000_000;
 
-    private final List<String> types;
-    private final List<String> consumers;
-    private final Timelines timelines;
-    private final Timetable timetable;
-    private final Supplier<Topics> topics;
+    private final ProcessAdmin processes;
 
-    public ProcessRoutes(NodeComponents node, List<EventConsumer<?>> consumers, Supplier<Topics> topics) {
-        this.types = node.shownTypes();
-        this.consumers = consumers.stream().map(EventConsumer::name).toList();
-        this.timelines = new Timelines(consumers, node.store(), System::nanoTime);
-        this.timetable = new Timetable(consumers, node.store());
-        this.topics = topics;
+    public ProcessRoutes(ProcessAdmin processes) {
+        this.processes = processes;
     }
 
     public void addTo(ManagementServer server) {
         server.onSlow(
                         "GET",
-                        "/timeline/**",
-                        request -> Answer.refusal(request, types)
-                                .orElseGet(() -> HistoryRoutes.reading(() -> timeline(request))))
-                .onSlow("GET", "/scheduled", request -> HistoryRoutes.reading(() -> scheduled(request)))
-                .on("GET", "/topics", () -> ExplainRoutes.json(topics.get()));
+                        "/processes",
+                        request -> ExplainRoutes.json(ProcessesView.newBuilder().addAllTypes(processes.types())))
+                .onSlow("GET", "/processes/*", request -> ofType(request.rest(), () -> list(request)))
+                .onSlow(
+                        "GET",
+                        "/process/**",
+                        request -> ofType(
+                                request.entityType(),
+                                () -> ExplainRoutes.json(processes.one(request.entityType(), idOf(request)))))
+                .onSlow("POST", "/cancel/**", request -> ofType(request.entityType(), () -> cancel(request)));
     }
 
-    private Answer timeline(Request request) {
-        var entity = new EntityName(request.entityType(), request.entityId()).text();
-        var revision = request.number("revision", 0, Long.MAX_VALUE);
-        return timelines
-                .of(entity, revision)
-                .map(ExplainRoutes::json)
-                .orElseGet(() -> Answer.problem(
-                        404,
-                        "unknown-event",
-                        entity
-                                + (revision == 0
-                                        ? " has no events."
-                                        : " has no event " + revision + ", or it was purged.")));
+    private Answer list(Request request) {
+        var wanted = request.query().getOrDefault("status", "running");
+        var status = Stream.of(Status.RUNNING, Status.COMPLETED, Status.REJECTED, Status.CANCELLED)
+                .filter(each -> each.name().equals(wanted.toUpperCase(Locale.ROOT)))
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalArgumentException("status must be running, completed, rejected or cancelled"));
+        var age = request.number("age", 0, AGE_SECONDS_MAX);
+        // Another node's clock may be ahead.
+        var before = Instant.now().minusSeconds(age == 0 ? -AGE_SECONDS_MAX : age);
+        return ExplainRoutes.json(
+                processes.list(request.rest(), status, before, request.query().getOrDefault("cursor", "")));
     }
 
-    private Answer scheduled(Request request) {
-        var max = (int) request.number("max", SCHEDULED, SCHEDULED_MAX);
-        var consumer = request.query().getOrDefault("consumer", "");
-        if (!consumer.isEmpty() && !consumers.contains(consumer))
-            return Answer.problem(404, "unknown-consumer", "There is no consumer \"" + consumer + "\".");
-        return ExplainRoutes.json(timetable.earliest(name -> consumer.isEmpty() || name.equals(consumer), max));
+    private static String idOf(Request request) {
+        if (request.entityId().isEmpty())
+            throw new IllegalArgumentException("a process is given by type and id, such as wire/w1");
+        return request.entityId();
+    }
+
+    private Answer cancel(Request request) {
+        processes.cancel(request.entityType(), idOf(request));
+        return Answer.json(200, json -> json.writeStringField("id", request.entityId()));
+    }
+
+    private Answer ofType(String type, Supplier<Answer> work) {
+        if (!processes.types().contains(type))
+            return Answer.problem(
+                    404,
+                    "unknown-entity-type",
+                    "There is no process \"" + type + "\"; this node has "
+                            + (processes.types().isEmpty() ? "none" : String.join(", ", processes.types())) + ".");
+        try {
+            return HistoryRoutes.reading(work);
+        } catch (Rejection rejection) {
+            return Answer.problem(409, "rejected", NodeSettings.sentence(rejection.message()));
+        } catch (OutcomeUnknown unknown) {
+            return Answer.problem(504, "outcome-unknown", NodeSettings.sentence(unknown.reason()));
+        }
     }
 }

@@ -11,6 +11,7 @@ import { html } from "./html.js";
 import { KafkaPage } from "./kafkapage.js";
 import { MovesPage } from "./movespage.js";
 import { usePolled } from "./node.js";
+import { ProcessesPage } from "./processespage.js";
 import { ScheduledPage } from "./scheduledpage.js";
 import { Search, focusSearch } from "./search.js";
 import { SignIn } from "./signin.js";
@@ -24,6 +25,7 @@ const PAGES = {
   moves: { title: "Moves", page: MovesPage },
   entities: { title: "Entities", page: EntitiesPage },
   events: { title: "Events", page: EventsPage },
+  processes: { title: "Processes", page: ProcessesPage },
   consumers: { title: "Consumers", page: ConsumersPage },
   scheduled: { title: "Scheduled", page: ScheduledPage },
   kafka: { title: "Kafka", page: KafkaPage },
@@ -75,7 +77,7 @@ function useKeys() {
   useEffect(() => {
     localStorage.setItem("keys", areOn ? "on" : "off");
     if (!areOn) return undefined;
-    const pages = { c: "#/", m: "#/moves", n: "#/entities", v: "#/events", o: "#/consumers", s: "#/scheduled", k: "#/kafka" };
+    const pages = { c: "#/", m: "#/moves", n: "#/entities", v: "#/events", p: "#/processes", o: "#/consumers", s: "#/scheduled", k: "#/kafka" };
     const onKey = (event) => {
       if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest("input:not([type=range], [type=checkbox]), textarea, select")) return;
       if (event.key === "/") {
@@ -139,7 +141,7 @@ function Console() {
     <footer>
       ${cluster.overview && html`Node: ${cluster.overview.asked}, ${cluster.overview.service} on Parvi ${settings?.version}. ${settings?.commands ? "Commands are enabled." : "Read-only."} `}
       <label><input type="checkbox" checked=${areKeysOn} onChange=${switchKeys} /> Keys: </label>
-      <kbd>/</kbd> search, <kbd>c</kbd> cluster, <kbd>m</kbd> moves, <kbd>n</kbd> entities, <kbd>v</kbd> events, <kbd>o</kbd> consumers, <kbd>s</kbd> scheduled, <kbd>k</kbd> Kafka
+      <kbd>/</kbd> search, <kbd>c</kbd> cluster, <kbd>m</kbd> moves, <kbd>n</kbd> entities, <kbd>v</kbd> events, <kbd>p</kbd> processes, <kbd>o</kbd> consumers, <kbd>s</kbd> scheduled, <kbd>k</kbd> Kafka
     </footer>
   `;
 }

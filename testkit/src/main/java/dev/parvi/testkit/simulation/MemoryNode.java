@@ -26,6 +26,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.EventRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,6 +79,8 @@ public final class MemoryNode implements EntityClient {
 
     /** Adds a consumer for all later events. */
     public void add(EventConsumer<?> consumer) {
+        if (consumer instanceof DurableProcess<?, ?> process)
+            entities.putIfAbsent(process.type().name(), process.entity());
         workers.add(consumer);
         new ConsumerCheck(events, List.of(), workers.declared(), List.of()).record();
     }

@@ -256,6 +256,12 @@ final class MemoryWorkers implements WorkerHost, WorkerHost.Observer {
         return EntityIds.BYTES_MAX;
     }
 
+    /** Code that is not repeatable fails at its next replay. */
+    @Override
+    public int callsPerTurn() {
+        return 1;
+    }
+
     @Override
     public int deliveriesMax() {
         return 2;

@@ -180,6 +180,12 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
         return EntityIds.BYTES_MAX;
     }
 
+    /** Short processes have several turns too. */
+    @Override
+    public int callsPerTurn() {
+        return 3;
+    }
+
     @Override
     public int deliveriesMax() {
         return deliveriesMax;

@@ -7,6 +7,8 @@ import dev.parvi.protobuf.HeldView;
 import dev.parvi.runtime.config.StartFailure;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  parvi consumers",
             "  parvi consumers follow-ups --retry auction/a17",
+            "  parvi consumers wire-process --force all",
             "  parvi consumers follow-ups --reset end"
         })
 public final class ConsumersCommand implements Callable<Integer> {
@@ -68,8 +71,17 @@ public final class ConsumersCommand implements Callable<Integer> {
         var out = spec.commandLine().getOut();
         var answer = node.ask(url, name == null ? "/consumers" : "/consumers/" + ManagementClient.segment(name));
         if (change != null) {
-            var changed = change.send(node, url, String.valueOf(name), read(answer));
-            out.println(json ? changed : change.result(String.valueOf(name)));
+            var held = new LinkedHashMap<String, Long>();
+            read(answer)
+                    .getConsumersList()
+                    .forEach(each -> each.getHeldList().forEach(one -> held.put(one.getEntity(), one.getRevision())));
+            if (change.isForAll() && held.isEmpty()) out.println(json ? "{}" : "No event is held.");
+            for (var entity : change.isForAll() ? held.keySet() : List.of(change.entity())) {
+                // The node refuses the revision of an event that is not held.
+                var changed = change.send(node, url, String.valueOf(name), entity, held.getOrDefault(entity, 1L));
+                out.println(json ? changed : change.result(String.valueOf(name), entity));
+                out.flush();
+            }
         } else if (json) out.println(answer);
         else print(read(answer), out);
         out.flush();
@@ -121,7 +133,10 @@ public final class ConsumersCommand implements Callable<Integer> {
 
     /** A change of the consumer's position. */
     static final class Change {
-        @Option(names = "--retry", paramLabel = "ENTITY", description = "Retry the failed event of this entity.")
+        @Option(
+                names = "--retry",
+                paramLabel = "ENTITY",
+                description = "Retry the failed event of this entity, or of all.")
         private @Nullable String retry;
 
         @Option(names = "--skip", paramLabel = "ENTITY", description = "Skip the failed event of this entity.")
@@ -131,7 +146,7 @@ public final class ConsumersCommand implements Callable<Integer> {
                 names = "--force",
                 paramLabel = "ENTITY",
                 description =
-                        "Send the commands of this entity's event that differ from earlier ones, or purge it now.")
+                        "Send the commands of this entity's event that differ from earlier ones, or purge it now. Also takes all.")
         private @Nullable String force;
 
         @Option(
@@ -142,36 +157,27 @@ public final class ConsumersCommand implements Callable<Integer> {
         private @Nullable String reset;
 
         /** Returns the response of the node. */
-        private String send(ManagementClient node, String url, String consumer, ConsumersView known) {
+        private String send(ManagementClient node, String url, String consumer, String entity, long revision) {
             var name = ManagementClient.segment(consumer);
             if (reset != null) return node.post(url, "/consumers/reset/" + name, reset);
-            if (retry != null)
-                return node.post(url, "/consumers/retry/" + name + ManagementClient.entityPath(retry), "");
-            var path = name + ManagementClient.entityPath(entity());
-            return node.post(
-                    url,
-                    (skip != null ? "/consumers/skip/" : "/consumers/force/") + path + "?revision=" + failed(known),
-                    "");
+            var path = (retry != null ? "retry/" : skip != null ? "skip/" : "force/") + name
+                    + ManagementClient.entityPath(entity) + "?revision=" + revision;
+            return node.post(url, "/consumers/" + path, "", isForAll() ? "not-held" : "");
+        }
+
+        /** Skipping loses effects, so it needs a decision for each entity. */
+        private boolean isForAll() {
+            return "all".equals(retry) || "all".equals(force);
         }
 
         private String entity() {
             return retry != null ? retry : skip != null ? skip : String.valueOf(force);
         }
 
-        /** Returns the revision of the event that failed, or 1 for the node to refuse if there is none. */
-        private long failed(ConsumersView known) {
-            return known.getConsumersList().stream()
-                    .flatMap(consumer -> consumer.getHeldList().stream())
-                    .filter(held -> held.getEntity().equals(entity()))
-                    .mapToLong(HeldView::getRevision)
-                    .findFirst()
-                    .orElse(1);
-        }
-
-        private String result(String consumer) {
+        private String result(String consumer, String entity) {
             if (force != null && Purger.isName(consumer))
-                return "The data of " + force + " is purged now. Consumers never receive its remaining events.";
-            if (reset == null) return "The consumer continues with " + entity() + ".";
+                return "The data of " + entity + " is purged now. Consumers never receive its remaining events.";
+            if (reset == null) return "The consumer continues with " + entity + ".";
             return reset.equals("end")
                     ? "The consumer continues with the next event. Earlier events schedule no commands."
                     : RISK_OF_FIRST;

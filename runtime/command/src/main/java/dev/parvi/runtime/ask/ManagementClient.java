@@ -44,7 +44,9 @@ public final class ManagementClient {
             "unknown-event",
             "not-held",
             "invalid-position",
-            "purge-not-skipped");
+            "purge-not-skipped",
+            "process-not-skipped",
+            "rejected");
 
     @Option(
             names = "--node",
@@ -137,21 +139,28 @@ public final class ManagementClient {
 
     /** Returns the JSON response of the node. Throws {@link StartFailure} if there is none or it is a problem. */
     public String ask(String url, String path) {
-        return ask(url, path, HttpRequest.Builder::GET);
+        return ask(url, path, HttpRequest.Builder::GET, "");
     }
 
     /** Sends a change to the node, and returns its response. Throws {@link StartFailure} if the node refuses it. */
     public String post(String url, String path, String body) {
-        return ask(url, path, request -> request.POST(BodyPublishers.ofString(body)));
+        return post(url, path, body, "");
     }
 
-    private String ask(String url, String path, UnaryOperator<HttpRequest.Builder> method) {
+    /** @param harmless the code of a problem that is returned like a response, or an empty string */
+    String post(String url, String path, String body, String harmless) {
+        return ask(url, path, request -> request.POST(BodyPublishers.ofString(body)), harmless);
+    }
+
+    private String ask(String url, String path, UnaryOperator<HttpRequest.Builder> method, String harmless) {
         var asked = url + path;
         try {
             var request =
                     method.apply(HttpRequest.newBuilder(URI.create(asked))).timeout(ANSWER_MAX);
             var answer = send(request);
-            if (answer.statusCode() != OK) throw failureOf(asked, answer.statusCode(), answer.body());
+            if (answer.statusCode() != OK
+                    && (harmless.isEmpty() || !textOf(answer.body(), "code").equals(harmless)))
+                throw failureOf(asked, answer.statusCode(), answer.body());
             return answer.body().strip();
         } catch (IOException unavailable) {
             throw StartFailure.of(
@@ -185,16 +194,20 @@ public final class ManagementClient {
         }
     }
 
-    private static StartFailure failureOf(String asked, int status, String body) {
+    /** Returns a member of a JSON object, or an empty string. */
+    static String textOf(String body, String member) {
         var problem = Struct.newBuilder();
         try {
             JsonFormat.parser().merge(body, problem);
         } catch (InvalidProtocolBufferException foreign) {
             problem.clear();
         }
-        var fields = problem.getFieldsMap();
-        var code = fields.getOrDefault("code", Value.getDefaultInstance()).getStringValue();
-        var detail = fields.getOrDefault("detail", Value.getDefaultInstance()).getStringValue();
+        return problem.getFieldsOrDefault(member, Value.getDefaultInstance()).getStringValue();
+    }
+
+    private static StartFailure failureOf(String asked, int status, String body) {
+        var code = textOf(body, "code");
+        var detail = textOf(body, "detail");
         if (USER_ERRORS.contains(code)) return StartFailure.usage(detail);
         if (status == 401) return StartFailure.usage(SignInOptions.TOKEN_MISSING);
         return StartFailure.of(

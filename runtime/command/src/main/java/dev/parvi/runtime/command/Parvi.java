@@ -4,6 +4,7 @@ import dev.parvi.runtime.ConfigLayers;
 import dev.parvi.runtime.ask.CheckCommand;
 import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ExplainCommand;
+import dev.parvi.runtime.ask.ProcessesCommand;
 import dev.parvi.runtime.ask.RetentionCommand;
 import dev.parvi.runtime.ask.TopCommand;
 import dev.parvi.runtime.command.copy.BackupCommand;
@@ -61,6 +62,7 @@ import picocli.CommandLine.ParseResult;
             CheckCommand.class,
             ExplainCommand.class,
             TopCommand.class,
+            ProcessesCommand.class,
             ConsumersCommand.class,
             RetentionCommand.class,
             HistoryCommand.class,
@@ -82,6 +84,7 @@ import picocli.CommandLine.ParseResult;
             "  parvi openapi > openapi.json       the OpenAPI document of the entities",
             "  parvi explain account/alice        where an entity is, and why it is slow",
             "  parvi top                          the busiest entities, types and nodes",
+            "  parvi processes                    the running processes, and what they wait for",
             "  parvi consumers                    the backlog and the failed events of consumers",
             "  parvi history account/alice        the events of one entity",
             "  parvi backup --to DIR              a continuous backup of the store",

@@ -3,6 +3,7 @@ package dev.parvi.runtime.command.inspect;
 import com.typesafe.config.Config;
 import dev.parvi.core.copy.Import;
 import dev.parvi.core.copy.Totals;
+import dev.parvi.core.inspection.OpenWork;
 import dev.parvi.core.inspection.Rehearsal;
 import dev.parvi.core.inspection.Verification;
 import dev.parvi.core.inspection.Verification.Finding;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "verify",
         description =
-                "Checks all data of a store: checksums, revisions, outcomes. With --entities, replays the events with the"
+                "Checks all data of a store: checksums, revisions, outcomes. With --entities, replays the events and the open processes with the"
                         + " code of a new release instead. Changes nothing.",
         sortOptions = false,
         mixinStandardHelpOptions = true,
@@ -134,6 +135,9 @@ public final class VerifyCommand extends TransferCommand {
                 .toList();
         var rehearsal = new Rehearsal(store, fitting, before, progress, finding -> print(finding, progress));
         var totals = rehearsal.run(sample);
+        var code = loaded.get(0);
+        var open = new OpenWork(store, code.entities(), code::created, finding -> print(finding, progress));
+        consumers(fitting).forEach(open::replay);
         return report(totals, "problem", rehearsal.outdatedSnapshots(), progress);
     }
 

@@ -1,11 +1,9 @@
-package dev.parvi.core.delivery;
+package dev.parvi.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
-import dev.parvi.entity.Amount;
-import dev.parvi.entity.Total;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;

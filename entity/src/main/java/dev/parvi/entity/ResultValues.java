@@ -1,4 +1,4 @@
-package dev.parvi.core.delivery;
+package dev.parvi.entity;
 
 import static java.util.Map.entry;
 
@@ -9,7 +9,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.NullValue;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import dev.parvi.entity.MessageBytes;
 import dev.parvi.protobuf.schema.StoredNames;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
@@ -38,9 +37,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the results of steps to their stored form and back. A scalar is stored as its text, a record by the names of its components, a map as
- * a list of keys and values, and a message as its name and bytes. No stored value names a class: the code that reads it chooses the type.
+ * a list of keys and values, and a message as its name and bytes. No stored value names a class: the code that reads it chooses the type. Not for
+ * applications.
  */
-final class ResultValues {
+public final class ResultValues {
     private static final Value NULL =
             Value.newBuilder().setNullValue(NullValue.NULL_VALUE).build();
 
@@ -61,7 +61,7 @@ final class ResultValues {
     private ResultValues() {}
 
     /** Throws {@link IllegalArgumentException} with the part of the type that cannot be stored. */
-    static void requireSupported(Class<?> type) {
+    public static void requireSupported(Class<?> type) {
         require(type, type.getSimpleName(), new HashSet<>());
     }
 
@@ -91,7 +91,7 @@ final class ResultValues {
                 : Object.class;
     }
 
-    static Value encode(@Nullable Object value) {
+    public static Value encode(@Nullable Object value) {
         if (value == null) return NULL;
         if (value instanceof Record record) return encodeRecord(record);
         if (value instanceof List<?> list) return list(list.stream());
@@ -128,7 +128,7 @@ final class ResultValues {
     }
 
     /** Throws {@link IllegalArgumentException} if the value does not fit the type. Its message does not contain the value, which may be private. */
-    static @Nullable Object decode(Value value, Type type) {
+    public static @Nullable Object decode(Value value, Type type) {
         var raw = raw(type);
         if (raw == Void.class || value.hasNullValue() && !(type instanceof Class<?> plain && plain.isPrimitive()))
             return null;

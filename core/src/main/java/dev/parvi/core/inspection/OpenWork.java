@@ -1,0 +1,138 @@
+package dev.parvi.core.inspection;
+
+import dev.parvi.core.copy.StoreRetries;
+import dev.parvi.core.copy.WorkerPool;
+import dev.parvi.core.delivery.CommandSender;
+import dev.parvi.core.delivery.Consequence;
+import dev.parvi.core.delivery.PastStates;
+import dev.parvi.core.inspection.Verification.Finding;
+import dev.parvi.core.logs.LogPages;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.core.positions.Workers;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.process.DurableProcess;
+import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessState;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** Replays the processes and deliveries that are under way with the code of a release that is not deployed yet, and reports those that it would hold. */
+public final class OpenWork {
+    private static final int PAGE = 500;
+
+    private final DeliveryStore store;
+    private final Map<String, Entity<?, ?>> entities = new HashMap<>();
+    private final UnaryOperator<EventConsumer<?>> creator;
+    private final Consumer<Finding> onFinding;
+
+    /** @param creator returns the instance of a consumer whose code can run. It is only called if that is necessary */
+    public OpenWork(
+            EventStore store,
+            Collection<Entity<?, ?>> entities,
+            UnaryOperator<EventConsumer<?>> creator,
+            Consumer<Finding> onFinding) {
+        this.store = new StoreAdapter(store);
+        entities.forEach(entity -> this.entities.put(entity.type().name(), entity));
+        this.creator = creator;
+        this.onFinding = onFinding;
+    }
+
+    /** Replays the events that the consumer has begun and not finished, and if it is a process, also those that wait. */
+    public void replay(EventConsumer<?> consumer) {
+        try (var threads = new WorkerPool("parvi-rehearsal")) {
+            for (var workers = new ArrayDeque<>(Workers.quarters()); !workers.isEmpty(); ) {
+                int worker = workers.remove();
+                var position = StoreRetries.get(() -> new PositionLog(store, consumer.name(), worker).read());
+                if (Positions.isDivided(position)) workers.addAll(Workers.partsOf(worker));
+                else if (position.isPresent()) replay(consumer, worker, position.get(), threads);
+            }
+            if (consumer instanceof DurableProcess) replayWaiting(consumer, threads);
+        }
+    }
+
+    private void replay(EventConsumer<?> consumer, int worker, ConsumerPosition position, WorkerPool threads) {
+        threads.forEach(
+                position.getHeldList(),
+                held -> StoreRetries.get(
+                                () -> LogPages.first(store, held.getEntity(), held.getRevision(), held.getRevision()))
+                        .ifPresent(event -> deliver(consumer, event, held.getAttempts() > 0 ? held.getFailure() : "")));
+        var cursor = position.getCursor();
+        for (var isLast = !position.getStopped().isEmpty(); !isLast; ) {
+            var from = cursor;
+            var page = StoreRetries.get(() -> store.feed(worker, consumer.type().name(), from, PAGE));
+            threads.forEach(page.events(), event -> deliver(consumer, event, ""));
+            cursor = page.next();
+            isLast = page.isLast();
+        }
+    }
+
+    /**
+     * A consumer's own exception may come from the surroundings of this command, so only a difference counts. A process is repeatable.
+     *
+     * @param failure why the release in use holds the event, or an empty string
+     */
+    private void deliver(EventConsumer<?> consumer, Logs.Entry event, String failure) {
+        var isProcess = consumer instanceof DurableProcess;
+        if (Withheld.isDifference(failure)
+                || !isProcess
+                        && StoreRetries.get(() -> Consequence.of(store, consumer.name(), event))
+                                .isEmpty()) return;
+        try {
+            new DryDelivery(store, entities)
+                    .deliver(creator.apply(consumer), event)
+                    .filter(thrown -> Withheld.isDifference(thrown.toString()) || isProcess && failure.isEmpty())
+                    .ifPresent(thrown -> report(consumer, event, thrown));
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the rehearsal was interrupted", interrupted);
+        }
+    }
+
+    private void replayWaiting(EventConsumer<?> process, WorkerPool threads) {
+        var cursor = "";
+        do {
+            var from = cursor;
+            var page = StoreRetries.get(
+                    () -> store.list(EntityName.prefixOf(process.type().name()), from, PAGE));
+            threads.forEach(
+                    page.logs(),
+                    each -> StoreRetries.get(() -> LogPages.first(store, each.log(), each.head(), each.head()))
+                            .filter(last -> last.has(ProcessEvent.getDefaultInstance())
+                                    && !last.payload(ProcessEvent.getDefaultInstance())
+                                            .hasEnded())
+                            .ifPresent(last -> replayWaiting(process, last)));
+            cursor = page.next();
+        } while (!cursor.isEmpty());
+    }
+
+    private void replayWaiting(EventConsumer<?> process, Logs.Entry last) {
+        var host = new DryDelivery(store, entities);
+        var context = new CommandSender(host, process, last, new PastStates(host), Map.of()).context();
+        var state = context.state(ProcessState.class);
+        if (!state.hasWait()) return;
+        var function = (DurableProcess<?, ?>) creator.apply(process);
+        try {
+            function.rehearse(state, context);
+        } catch (Exception | LinkageError | AssertionError thrown) {
+            report(process, last, thrown);
+        }
+    }
+
+    private synchronized void report(EventConsumer<?> consumer, Logs.Entry event, Throwable reason) {
+        onFinding.accept(
+                new Finding(event.log(), event.shownRevision(), "would be held by " + consumer.name() + ": " + reason));
+    }
+}

@@ -1,0 +1,130 @@
+package dev.parvi.process;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.CommandOutcome.Completed;
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.Futures;
+import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.schema.ProcessService;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Waits for the result of a process, or for a reply to a query, by asking again when the entity has changed. Not for applications.
+ *
+ * @param client repeats attempts until the deadline
+ * @param isEnding whether the node stops, which ends a wait like its deadline
+ */
+public record Waits(EntityClient client, Changes changes, BooleanSupplier isEnding) {
+    /** A killed owner reports no change, and a reply may also depend on the time. */
+    private static final Duration ASKED_EVERY = Duration.ofSeconds(2);
+
+    private static final long PAUSE_MILLIS = 50;
+
+    /** Reports the changes of entities. */
+    public interface Changes {
+        /** Completes with the revision of the command's entity when it is above this one, and at the latest after the time. */
+        CompletableFuture<Long> await(EntityCommand about, long revision, Duration atMost);
+    }
+
+    /** Implements {@link EntityClient#askAndWait}. */
+    public CompletableFuture<CommandOutcome> ask(EntityCommand command, Predicate<Message> condition) {
+        var isRun = command.type().isRun(command.method());
+        if (!isRun && !command.method().isQuery())
+            throw new IllegalArgumentException(
+                    command.method().name() + " is neither a query nor the rpc Run of a process");
+        return client.ask(command)
+                .thenCompose(first -> !(first instanceof Completed reply)
+                        ? CompletableFuture.completedFuture(Optional.of(first))
+                        : isRun
+                                ? resultOf(command, reply)
+                                : until(command, reply, each -> condition.test(each.reply())))
+                .thenCompose(outcome -> outcome.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> CompletableFuture.failedFuture(new TimeoutException(
+                                isRun
+                                        ? command.entity() + " still runs; send Run again to wait for its result"
+                                        : "no reply of " + command.entity() + " has met the condition in time"))));
+    }
+
+    /** Completes with the outcome of a process that was started, or with none if it still runs at the deadline of that command. */
+    public CompletableFuture<Optional<CommandOutcome>> resultOf(EntityCommand run, Completed started) {
+        var method = Objects.requireNonNull(run.type().method(ProcessService.GET));
+        var get = new EntityCommand(
+                run.type(),
+                run.id(),
+                method,
+                Empty.getDefaultInstance(),
+                "",
+                true,
+                EntityCommand.ANY_REVISION,
+                run.deadline(),
+                run.principal(),
+                run.trace());
+        // Only the first event of a process is known not to be its end.
+        var running = new Completed(
+                Math.min(started.revision(), 1),
+                ProcessInfo.newBuilder().setStatus(ProcessInfo.Status.RUNNING).build(),
+                false);
+        return until(get, running, info -> ((ProcessInfo) info.reply()).getStatus() != ProcessInfo.Status.RUNNING)
+                .thenApply(last -> last.map(
+                        outcome -> outcome instanceof Completed info ? resultIn(info, run, started) : outcome));
+    }
+
+    private static CommandOutcome resultIn(Completed ended, EntityCommand run, Completed started) {
+        var info = (ProcessInfo) ended.reply();
+        return info.hasRejection()
+                ? Calls.rejection(info.getRejection())
+                : new Completed(
+                        ended.revision(),
+                        Calls.parse(run.method().reply(), info.getResult().getValue()),
+                        started.replayed());
+    }
+
+    /** Completes with the first reply from this one on that meets the condition, with a rejection, or with none at the deadline of the query. */
+    public CompletableFuture<Optional<CommandOutcome>> until(
+            EntityCommand query, Completed first, Predicate<Completed> condition) {
+        var last = new AtomicReference<>(first);
+        var found = new AtomicReference<Optional<CommandOutcome>>(
+                condition.test(first) ? Optional.of(first) : Optional.empty());
+        return Futures.repeat(() -> {
+                    var left = Duration.between(Instant.now(), query.deadline());
+                    if (Objects.requireNonNull(found.get()).isPresent() || left.isNegative() || isEnding.getAsBoolean())
+                        return CompletableFuture.completedFuture(false);
+                    return changed(
+                                    query,
+                                    Objects.requireNonNull(last.get()).revision(),
+                                    left.compareTo(ASKED_EVERY) < 0 ? left : ASKED_EVERY)
+                            .thenCompose(changed -> client.ask(query))
+                            .thenApply(outcome -> {
+                                if (outcome instanceof Completed reply) last.set(reply);
+                                if (outcome instanceof Completed reply
+                                        ? condition.test(reply)
+                                        : outcome instanceof Rejection) found.set(Optional.of(outcome));
+                                return true;
+                            });
+                })
+                .thenApply(done -> found.get());
+    }
+
+    /** The pause keeps an entity that cannot be watched from being asked without end. */
+    private CompletableFuture<Void> changed(EntityCommand query, long revision, Duration atMost) {
+        return changes.await(query, revision, atMost)
+                .exceptionally(unwatched -> revision)
+                .thenCompose(head -> head > revision
+                        ? Futures.done()
+                        : CompletableFuture.runAsync(
+                                () -> {}, CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)));
+    }
+}

@@ -1,0 +1,271 @@
+package dev.parvi.samples.wires;
+
+import static dev.parvi.samples.wires.WireTest.wire;
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import dev.parvi.client.ParviClient;
+import dev.parvi.core.inspection.OpenWork;
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.EventContext;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.process.ProcessContext;
+import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.runtime.ask.ConsumersCommand;
+import dev.parvi.runtime.ask.ProcessesCommand;
+import dev.parvi.samples.bank.Account;
+import dev.parvi.samples.bank.AccountClient;
+import dev.parvi.samples.bank.AccountConsumer;
+import dev.parvi.samples.bank.AccountHttpClient;
+import dev.parvi.samples.bank.DepositRequest;
+import dev.parvi.samples.bank.Deposited;
+import dev.parvi.samples.bank.GetRequest;
+import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Changes the code of processes and consumers that are under way on a real node, and acts as its operator. */
+@Timeout(TEST_SECONDS_MAX)
+final class ChangedWireIT {
+    private static final Release IN_USE = new Release();
+    private static final Bonuses BONUSES = new Bonuses();
+
+    @TempDir
+    static Path data;
+
+    private static TestCluster cluster;
+    private static ParviClient parvi;
+
+    /** Has a function for each id. */
+    private static final class Release extends WireProcess {
+        final Map<String, Consumer<ProcessContext>> functions = new ConcurrentHashMap<>();
+
+        @Override
+        protected WireResult run(WireRequest request, ProcessContext process) {
+            functions.getOrDefault(process.id(), any -> {}).accept(process);
+            return WireResult.getDefaultInstance();
+        }
+
+        static void awaitApproval(ProcessContext process) {
+            awaitApprove(process, Duration.ofDays(1));
+        }
+    }
+
+    private static final class Bonuses extends AccountConsumer {
+        volatile Consumer<EventContext> reaction = context -> {};
+
+        @Override
+        protected void deposited(Deposited event, EventContext context) {
+            if (context.id().startsWith("saver")) reaction.accept(context);
+        }
+    }
+
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.startInOneJvm(data, 1, List.of("--store=" + store()), List.of(IN_USE, BONUSES));
+        parvi = ParviClient.connect(URI.create(cluster.url()));
+    }
+
+    @AfterAll
+    static void stop() {
+        parvi.close();
+        cluster.close();
+    }
+
+    @Test
+    void a_bug_holds_processes_until_the_code_is_corrected_or_they_are_cancelled() throws IOException {
+        for (var id : List.of("corrected", "given-up"))
+            begin(id, process -> {
+                pay(process, id);
+                process.onFailure(() -> pay(process, id + "-refund"));
+                throw new IllegalStateException("a bug");
+            });
+        await().atMost(WAIT_MAX)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(run(new ProcessesCommand(), "wire", "--held"))
+                        .contains("wire/corrected", "wire/given-up", "a bug"));
+        assertThat(TestNode.send("POST", management() + "/consumers/skip/wire-process/wire/corrected?revision=1", "")
+                        .body())
+                .contains("would never end");
+
+        run(new ProcessesCommand(), "wire/given-up", "--cancel");
+        assertThat(end("given-up")).isEqualTo(ProcessInfo.Status.CANCELLED);
+        IN_USE.functions.put("corrected", process -> pay(process, "corrected"));
+        run(new ConsumersCommand(), "wire-process", "--retry", "all");
+        assertThat(end("corrected")).isEqualTo(ProcessInfo.Status.COMPLETED);
+
+        assertThat(Stream.of("corrected", "corrected-refund", "given-up", "given-up-refund")
+                        .map(ChangedWireIT::balance))
+                .containsExactly(1L, 0L, 1L, 1L);
+        assertThat(run(new ProcessesCommand(), "wire/given-up"))
+                .containsSubsequence(
+                        "the start",
+                        "Deposit of account/given-up",
+                        "to compensate, the call Deposit",
+                        "was cancelled at");
+    }
+
+    @Test
+    void a_rehearsal_names_what_a_release_would_hold_and_an_operator_forces_it() {
+        begin("waiting", process -> {
+            pay(process, "first");
+            Release.awaitApproval(process);
+        });
+        var wire = WireHttpClient.of(parvi, "waiting");
+        wire.get().until(ProcessInfo::hasWaitsUntil).within(WAIT_MAX).send();
+        var next = new Release();
+        next.functions.put("waiting", process -> {
+            pay(process, "first");
+            if (process.isAfter("second")) pay(process, "second");
+            Release.awaitApproval(process);
+        });
+        assertThat(rehearse(next, "waiting")).isEmpty();
+
+        next.functions.put("waiting", process -> {
+            pay(process, "second");
+            Release.awaitApproval(process);
+            pay(process, "third");
+        });
+        assertThat(rehearse(next, "waiting"))
+                .singleElement()
+                .asString()
+                .contains("Deposit of account/second instead of the call Deposit of account/first");
+        assertThat(balance("second")).isZero();
+
+        IN_USE.functions.putAll(next.functions);
+        wire.approve(Approval.getDefaultInstance()).send();
+        await().atMost(WAIT_MAX)
+                .untilAsserted(() ->
+                        assertThat(run(new ConsumersCommand(), "wire-process")).contains("wire/waiting", "differs"));
+        run(new ConsumersCommand(), "wire-process", "--force", "all");
+        assertThat(end("waiting")).isEqualTo(ProcessInfo.Status.COMPLETED);
+        assertThat(Stream.of("first", "second", "third").map(ChangedWireIT::balance))
+                .containsOnly(1L);
+    }
+
+    @Test
+    void a_marker_lets_a_consumer_add_a_step_for_the_events_that_have_not_passed_it() {
+        var steps = new ArrayList<String>();
+        BONUSES.reaction = context -> {
+            bonus(context);
+            throw new IllegalStateException("the mail server is down");
+        };
+        AccountHttpClient.of(parvi, "saver-old").deposit(one()).send();
+        await().atMost(WAIT_MAX)
+                .untilAsserted(
+                        () -> assertThat(run(new ConsumersCommand(), "bonuses")).contains("mail server"));
+
+        var next = new Bonuses();
+        next.reaction = context -> {
+            context.once("check", Boolean.class, () -> steps.add(context.id()));
+            bonus(context);
+        };
+        assertThat(rehearse(next, "saver-old"))
+                .singleElement()
+                .asString()
+                .contains("the step \"check\" instead of a command for account/bonus");
+        next.reaction = context -> {
+            if (context.isAfter("check")) context.once("check", Boolean.class, () -> steps.add(context.id()));
+            bonus(context);
+        };
+        assertThat(rehearse(next, "saver-old")).isEmpty();
+
+        BONUSES.reaction = next.reaction;
+        AccountHttpClient.of(parvi, "saver-new").deposit(one()).send();
+        run(new ConsumersCommand(), "bonuses", "--retry", "all");
+        await().atMost(WAIT_MAX)
+                .until(() -> balance("bonus") == 2
+                        && !run(new ConsumersCommand(), "bonuses").contains("saver"));
+        assertThat(steps).containsExactly("saver-new");
+    }
+
+    private static List<String> rehearse(EventConsumer<?> next, String id) {
+
+        var findings = new ArrayList<String>();
+        try (var store = EventStore.open(ConfigFactory.parseMap(Map.of("parvi.persistence.store", store()))
+                .withFallback(ConfigFactory.load()))) {
+            new OpenWork(store, List.<Entity<?, ?>>of(new Account(), new WireEntity()), same -> same, finding -> {
+                        if (finding.entity().endsWith(id)) findings.add(finding.what());
+                    })
+                    .replay(next);
+        }
+        return findings;
+    }
+
+    private static void begin(String id, Consumer<ProcessContext> function) {
+        IN_USE.functions.put(id, function);
+        WireHttpClient.of(parvi, id).start(wire("a", "b", 1)).send();
+    }
+
+    private static ProcessInfo.Status end(String id) {
+        return WireHttpClient.of(parvi, id)
+                .get()
+                .until(ProcessInfo::hasEndedAt)
+                .within(WAIT_MAX)
+                .send()
+                .value()
+                .getStatus();
+    }
+
+    private static void pay(ProcessContext process, String account) {
+        AccountClient.blocking(process).deposit(account, one());
+    }
+
+    private static void bonus(EventContext context) {
+        AccountClient.blocking(context).deposit("bonus", one());
+    }
+
+    private static DepositRequest one() {
+        return DepositRequest.newBuilder().setAmount(1).build();
+    }
+
+    private static long balance(String account) {
+        return AccountHttpClient.of(parvi, account)
+                .get(GetRequest.getDefaultInstance())
+                .send()
+                .value()
+                .getBalance();
+    }
+
+    private static String store() {
+        return "sqlite:" + data.resolve("parvi.db");
+    }
+
+    private static String management() {
+        return cluster.node("A").managementUrl();
+    }
+
+    private static String run(Object command, String... arguments) {
+        var out = new StringWriter();
+        var all = Stream.concat(Stream.of(arguments), Stream.of("--node=" + management()))
+                .toArray(String[]::new);
+        assertThat(new CommandLine(command)
+                        .setOut(new PrintWriter(out))
+                        .setErr(new PrintWriter(out))
+                        .execute(all))
+                .as(out::toString)
+                .isZero();
+        return out.toString();
+    }
+}

@@ -1,0 +1,175 @@
+package dev.parvi.testkit;
+
+import static dev.parvi.testkit.errands.Jar.note;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.EventContext;
+import dev.parvi.process.ProcessContext;
+import dev.parvi.process.ProcessHost;
+import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessInfo.Status;
+import dev.parvi.protobuf.ProcessState;
+import dev.parvi.testkit.errands.Errand;
+import dev.parvi.testkit.errands.ErrandClient;
+import dev.parvi.testkit.errands.ErrandEntity;
+import dev.parvi.testkit.errands.Jar;
+import dev.parvi.testkit.errands.JarClient;
+import dev.parvi.testkit.errands.JarEntity;
+import dev.parvi.testkit.errands.JarEvent;
+import dev.parvi.testkit.errands.Note;
+import dev.parvi.testkit.simulation.Surroundings;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/** Runs processes that pay, wait, call a provider and compensate, under all faults and restores, and shows that the checks find broken ones. */
+final class ProcessSimulationTest {
+    /** Enough to find each of the broken variants below. */
+    private static final int SEEDS = 40;
+
+    private static final long FUNDS = 100;
+
+    private final SimulatedProvider provider = new SimulatedProvider();
+
+    @Test
+    void money_is_conserved_and_each_process_ends_and_each_compensation_runs_once() {
+        simulation(new Errand(this::pay)).run(SEEDS);
+        simulation(new Errand(this::pay)).breaking(Surroundings::alwaysRecover).run(SEEDS);
+    }
+
+    @Test
+    void a_release_that_adds_a_step_behind_a_marker_leaves_no_process_unfinished() {
+        var next = new Errand((request, process) -> {
+            if (process.isAfter("check")) process.step("check", key -> provider.call(key, "check " + process.id()));
+            return pay(request, process);
+        });
+        simulation(new Errand(this::pay)).nextRelease(next).run(SEEDS);
+    }
+
+    @Test
+    void a_turn_that_forgets_earlier_commands_is_found() {
+        assertFound("the money|each command once", broken("state", result -> {
+            var state = (ProcessState) result;
+            return state.getTurn() == 1 ? state.toBuilder().clearCalls().build() : state;
+        }));
+    }
+
+    @Test
+    void a_wait_without_its_timer_is_found() {
+        assertFound("has ended", broken("at", result -> (EntityClient) command -> new CompletableFuture<>()));
+    }
+
+    /** The text of the request is the receiver. An even amount is paid by another process. */
+    private Note pay(Note request, ProcessContext process) {
+        var jars = JarClient.blocking(process);
+        var id = process.id();
+        var amount = request.getAmount();
+        if (amount % 2 == 0) return ErrandClient.blocking(process).run(id + "c", note(request.getText(), amount + 1));
+        jars.add("payer", note("take " + id, -amount));
+        process.onFailure(() -> jars.add("payer", note("return " + id, amount)));
+        if (amount % 3 == 0) Errand.nudge(process, Duration.ofSeconds(amount));
+        process.onFailure(() -> process.step("refund", key -> provider.call(key, "refund " + id)));
+        process.step("charge", key -> provider.call(key, "charge " + id));
+        var halves = JarClient.of(process);
+        process.all(
+                List.of(1L, amount - 1),
+                part -> halves.add(request.getText(), note("give " + part + " " + id, part))
+                        .thenRun(() -> process.onFailure(
+                                () -> jars.add(request.getText(), note("recall " + part + " " + id, -part)))));
+        process.sleep(Duration.ofSeconds(amount % 4));
+        return request;
+    }
+
+    private Simulation simulation(EventConsumer<?> function) {
+        return Simulation.of(new Jar(), new ErrandEntity())
+                .with(function)
+                .provider(provider)
+                .setUp(client -> JarClient.of(client).add("payer", note("funds", FUNDS)))
+                .clients(ProcessSimulationTest::act)
+                .invariant(this::check);
+    }
+
+    private static void act(EntityClient client, RandomGenerator random) {
+        var errands = ErrandClient.of(client);
+        var id = "e" + random.nextInt(4);
+        var started = errands.start(id, note(random.nextInt(4) == 0 ? "lid" : "payee", 3 + random.nextInt(40)));
+        switch (random.nextInt(4)) {
+            case 0 -> started.thenRun(() -> errands.cancel(id));
+            case 1 -> started.thenRun(() -> errands.nudge(id, Note.getDefaultInstance()));
+            default -> {}
+        }
+    }
+
+    private void check(Simulation.World world) {
+        var processes = world.states(ErrandEntity.TYPE);
+        var jars = world.states(JarEntity.TYPE);
+        processes.forEach((id, state) ->
+                assertThat(state.getStatus()).as(id + " has ended").isNotEqualTo(Status.RUNNING));
+        assertThat(jars.values().stream().mapToLong(Note::getAmount).sum())
+                .as("the money")
+                .isEqualTo(FUNDS);
+        var texts = world.events(JarEntity.TYPE).values().stream()
+                .flatMap(List::stream)
+                .map(JarEvent::getAdded)
+                .map(Note::getText)
+                .toList();
+        assertThat(texts).as("each command once").doesNotHaveDuplicates();
+        processes.forEach((id, state) -> {
+            if (!texts.contains("take " + id)) return;
+            var isCompleted = state.getStatus() == Status.COMPLETED;
+            assertThat(texts.contains("return " + id)).as("the return of " + id).isNotEqualTo(isCompleted);
+            if (isCompleted) assertThat(provider.executed()).contains("charge " + id);
+            else if (state.getCallsList().stream()
+                    .anyMatch(call -> call.getName().equals("charge")))
+                assertThat(provider.executed()).contains("refund " + id);
+        });
+    }
+
+    /** Returns the process with a delivery in which one method has another result. */
+    private EventConsumer<?> broken(String method, UnaryOperator<Object> change) {
+        var errand = new Errand(this::pay);
+        return new EventConsumer<ProcessEvent>() {
+            @Override
+            public EntityType<?, ProcessEvent> type() {
+                return ErrandEntity.TYPE;
+            }
+
+            @Override
+            public String name() {
+                return errand.name();
+            }
+
+            @Override
+            protected void accept(ProcessEvent event, EventContext context) throws Exception {
+                errand.deliver(event, (ProcessHost) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {ProcessHost.class}, (self, called, arguments) -> {
+                            try {
+                                var result = called.invoke(context, arguments);
+                                return called.getName().equals(method) ? change.apply(result) : result;
+                            } catch (InvocationTargetException thrown) {
+                                throw thrown.getCause();
+                            }
+                        }));
+            }
+
+            @Override
+            protected void startedFromState(EventContext context) {}
+        };
+    }
+
+    private void assertFound(String violation, EventConsumer<?> function) {
+        assertThatThrownBy(() -> simulation(function).run(SEEDS))
+                .isInstanceOf(AssertionError.class)
+                .message()
+                .matches("(?s)seed \\d+: [^\n]*(" + violation + ").*");
+    }
+}
