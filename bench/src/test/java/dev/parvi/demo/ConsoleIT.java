@@ -37,6 +37,7 @@ final class ConsoleIT {
             "entities/account",
             "entity/account/alice",
             "events",
+            "processes",
             "consumers",
             "scheduled",
             "kafka",

@@ -30,6 +30,8 @@ final class OpenConsole implements AutoCloseable {
             "Entities",
             "events",
             "Events",
+            "processes",
+            "Processes",
             "consumers",
             "Consumers",
             "scheduled",

@@ -41,10 +41,13 @@ final class DependencyRules {
             Map.entry("traces", Set.of("tasks", "otlp")),
             Map.entry("protobuf", Set.of("transcoding")),
             Map.entry("entity", Set.of("protobuf")),
-            Map.entry("core", Set.of("protobuf", "entity", "persistence")),
+            Map.entry("process", Set.of("protobuf", "entity")),
+            Map.entry("core", Set.of("protobuf", "entity", "process", "persistence")),
             Map.entry("persistence", Set.of("tasks", "metrics", "protobuf", "entity", "core")),
             Map.entry("sharding", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "core")),
-            Map.entry("http", Set.of("tasks", "metrics", "traces", "transcoding", "protobuf", "entity", "core")),
+            Map.entry(
+                    "http",
+                    Set.of("tasks", "metrics", "traces", "transcoding", "protobuf", "entity", "process", "core")),
             Map.entry("client", Set.of("transcoding", "protobuf")),
             Map.entry("kafka", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "core", "http", "runtime")),
             Map.entry("servers", Set.of()),
@@ -57,6 +60,7 @@ final class DependencyRules {
                             "traces",
                             "protobuf",
                             "entity",
+                            "process",
                             "core",
                             "persistence",
                             "sharding",
@@ -65,9 +69,18 @@ final class DependencyRules {
             Map.entry("node", Set.of("entity", "http", "runtime")),
             Map.entry(
                     "testkit",
-                    Set.of("protobuf", "entity", "core", "persistence", "sharding", "http", "runtime", "servers")),
-            Map.entry("spring", Set.of("entity", "http", "node")),
-            Map.entry("samples", Set.of("protobuf", "entity"))));
+                    Set.of(
+                            "protobuf",
+                            "entity",
+                            "process",
+                            "core",
+                            "persistence",
+                            "sharding",
+                            "http",
+                            "runtime",
+                            "servers")),
+            Map.entry("spring", Set.of("entity", "process", "http", "node")),
+            Map.entry("samples", Set.of("protobuf", "entity", "process"))));
 
     /** Methods of {@link java.util.concurrent.CompletionStage} that choose the thread of their function themselves. */
     private static final Set<String> PLAIN_TRANSFORMS = Set.of(

@@ -43,6 +43,9 @@ class PublicApiTest {
     /** Patterns of the classes that the manual offers, with the types in their signatures. Each includes the nested classes. */
     private static final List<String> OFFERED = List.of(
             "entity.*",
+            "process.DurableProcess",
+            "process.ProcessContext",
+            "process.ProcessEntity",
             "client.*",
             "node.*",
             "spring.*",

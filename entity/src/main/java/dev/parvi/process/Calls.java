@@ -57,6 +57,18 @@ final class Calls {
                 .setField(rejection.field()));
     }
 
+    static boolean hasOutcome(ProcessCall call) {
+        return call.getOutcomeCase() != ProcessCall.OutcomeCase.OUTCOME_NOT_SET;
+    }
+
+    /** Gives a wait the outcome of a signal, or that of a process, whose data can always be erased. */
+    static ProcessCall.Builder endedBy(ProcessCall.Builder wait, ProcessCall arrived) {
+        if (arrived.hasRejection()) wait.setRejection(arrived.getRejection());
+        else wait.setValue(arrived.getValue());
+        return wait.setErasable(wait.getKind() == ProcessCall.Kind.PROCESS
+                && (arrived.hasRejection() || !arrived.getValue().isEmpty()));
+    }
+
     static Rejection rejection(ProcessRejection stored) {
         return Rejection.ofField(Rejection.Code.valueOf(stored.getCode()), stored.getField(), stored.getMessage());
     }

@@ -14,8 +14,10 @@ import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessTurn;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The base class of all generated process classes. One instance runs all processes of its type on many threads, so it must not keep any state.
@@ -26,6 +28,8 @@ import java.util.Optional;
  */
 public abstract class DurableProcess<Q extends Message, R extends Message> extends EventConsumer<ProcessEvent> {
     private static final String TIMER = "wait";
+    private static final Set<ProcessEvent.EventCase> ENDS_OF_TURNS =
+            EnumSet.of(ProcessEvent.EventCase.WAITING, ProcessEvent.EventCase.RESUMED, ProcessEvent.EventCase.ENDED);
 
     /**
      * Does the work of the process. A {@link Rejection} or a {@link dev.parvi.entity.StepFailed} that it throws ends the process after its
@@ -56,8 +60,16 @@ public abstract class DurableProcess<Q extends Message, R extends Message> exten
     protected final void accept(ProcessEvent event, EventContext context) throws Exception {
         var host = (ProcessHost) context;
         switch (event.getEventCase()) {
-            case STARTED -> takeTurn(ProcessEvents.apply(ProcessState.getDefaultInstance(), event), host);
-            case RESUMED -> takeTurn(host.state(ProcessState.class), host);
+            case STARTED, RESUMED -> {
+                // The event is delivered again after a crash or a reset. Other code must not add to a turn that has
+                // ended.
+                if (host.isFollowedBy(later -> ENDS_OF_TURNS.contains(later.getEventCase()))) return;
+                takeTurn(
+                        event.hasStarted()
+                                ? ProcessEvents.apply(ProcessState.getDefaultInstance(), event)
+                                : host.state(ProcessState.class),
+                        host);
+            }
             case WAITING -> {
                 var state = host.state(ProcessState.class);
                 var turn = ProcessTurn.newBuilder().setNumber(state.getTurn()).build();
@@ -107,11 +119,12 @@ public abstract class DurableProcess<Q extends Message, R extends Message> exten
                 .setParent(new EntityName(type().name(), host.id()).text())
                 .setCancels(state.getCancelRequested() && !awaited.getCompensates());
         var outcome = Failures.await(host.ask(Calls.own(typeOf(child, host), child.id(), ".Join", joined.build())));
+        // A process that is gone has sent its result, which is on its way, unless an operator has forced its purge.
+        if (outcome instanceof Rejection && !joined.getCancels()) return;
         var result = outcome instanceof Rejection gone
                 ? Calls.rejected(ProcessCall.newBuilder(), gone).build()
                 : (ProcessCall) Calls.require(outcome);
-        if (result.getOutcomeCase() != ProcessCall.OutcomeCase.OUTCOME_NOT_SET)
-            send(new EntityName(type().name(), host.id()), child, result, host);
+        if (Calls.hasOutcome(result)) send(new EntityName(type().name(), host.id()), child, result, host);
     }
 
     private void notify(List<String> parents, ProcessCall result, ProcessHost host) {
@@ -120,7 +133,10 @@ public abstract class DurableProcess<Q extends Message, R extends Message> exten
     }
 
     private static void send(EntityName parent, EntityName child, ProcessCall result, ProcessHost host) {
-        var named = result.toBuilder().setName(child.text()).build();
+        var named = result.toBuilder()
+                .setKind(ProcessCall.Kind.PROCESS)
+                .setName(child.text())
+                .build();
         var unused = host.ask(Calls.own(typeOf(parent, host), parent.id(), ".Notify", named));
     }
 

@@ -12,6 +12,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.ListedIds;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
+import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessReported;
 import dev.parvi.protobuf.ProcessWait;
 import java.util.ArrayDeque;
@@ -19,11 +20,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +38,7 @@ final class ProcessCommands {
 
     private final EntityType<?, ?> type;
     private final String process;
-    private final Turn turn;
+    private final CurrentTurn turn;
     private final ProcessHost host;
     private final Map<String, Integer> counts = new HashMap<>();
 
@@ -47,7 +50,7 @@ final class ProcessCommands {
 
     private record Asked(EntityCommand command, boolean awaitsEnd, CompletableFuture<CommandOutcome> answer) {}
 
-    ProcessCommands(EntityType<?, ?> type, String process, Turn turn, ProcessHost host) {
+    ProcessCommands(EntityType<?, ?> type, String process, CurrentTurn turn, ProcessHost host) {
         this.type = type;
         this.process = process;
         this.turn = turn;
@@ -88,7 +91,7 @@ final class ProcessCommands {
             calls.add(turn.repeat(call));
             if (calls.get(calls.size() - 1) == null) added.add(call);
         }
-        if (!added.isEmpty()) turn.begin(added.get(0));
+        if (!added.isEmpty()) turn.begin(added.get(0), false);
         var sent = new ArrayDeque<CompletableFuture<CommandOutcome>>();
         for (var n = 0; n < all.size(); n++) {
             var command = all.get(n).command;
@@ -102,9 +105,21 @@ final class ProcessCommands {
             var call = earlier != null ? earlier : record(unrecorded.next(), command, sent.remove());
             outcomes.add(turn.guarded(() -> Calls.outcome(call, command.method().reply())));
         }
-        for (var n = 0; n < all.size(); n++)
-            if (all.get(n).awaitsEnd && outcomes.get(n) instanceof CommandOutcome.Completed)
-                outcomes.set(n, resultOf(all.get(n).command));
+        var children = IntStream.range(0, all.size())
+                .filter(n -> all.get(n).awaitsEnd && outcomes.get(n) instanceof CommandOutcome.Completed)
+                .boxed()
+                .toList();
+        var ended = new HashMap<Integer, ProcessCall>();
+        for (int n : children)
+            if (calls.get(n) == null) join(all.get(n).command).ifPresent(result -> ended.put(n, result));
+        for (int n : children) {
+            var run = all.get(n).command;
+            var result = ended.containsKey(n)
+                    ? ended.get(n)
+                    : turn.repeatOrAwait(Calls.of(Kind.PROCESS, run.entity()), ProcessWait.newBuilder());
+            outcomes.set(
+                    n, turn.guarded(() -> Calls.outcome(result, run.method().reply())));
+        }
         if (!added.isEmpty()) turn.endIfFull();
         for (var n = 0; n < all.size(); n++) all.get(n).answer.complete(outcomes.get(n));
         turn.requireRunning();
@@ -128,9 +143,14 @@ final class ProcessCommands {
                 canErase && (call.hasRejection() || !call.getValue().isEmpty())));
     }
 
-    private CommandOutcome resultOf(EntityCommand run) {
-        var ended = turn.repeatOrAwait(Calls.of(Kind.PROCESS, run.entity()), ProcessWait.newBuilder());
-        return turn.guarded(() -> Calls.outcome(ended, run.method().reply()));
+    /** Asks a process that was just started to report its end, because it may be removed before this one waits for it. Returns its result if it has one. */
+    private Optional<ProcessCall> join(EntityCommand run) {
+        var joined = ProcessJoined.newBuilder().setParent(process).build();
+        var result = (ProcessCall) turn.guarded(
+                () -> Calls.require(Failures.await(host.ask(Calls.own(run.type(), run.id(), ".Join", joined)))));
+        return Optional.of(result)
+                .filter(Calls::hasOutcome)
+                .map(ended -> turn.add(Calls.endedBy(turn.own(Calls.of(Kind.PROCESS, run.entity())), ended)));
     }
 
     <T, R> List<R> all(List<T> items, Function<? super T, ? extends CompletableFuture<? extends R>> call) {
@@ -165,7 +185,7 @@ final class ProcessCommands {
         var asked = callOf(Kind.LIST, request);
         var call = turn.repeat(asked);
         if (call == null) {
-            turn.begin(asked);
+            turn.begin(asked, false);
             var page = turn.guarded(() -> Failures.await(host.list(request)));
             call = turn.add(asked.setValue(ListedIds.newBuilder()
                     .addAllIds(page.ids())
@@ -193,7 +213,7 @@ final class ProcessCommands {
         var prefix = process + "/*" + counts.merge("*", 1, Integer::sum);
         var call = turn.repeat(asked);
         if (call == null) {
-            turn.begin(asked);
+            turn.begin(asked, false);
             var visits = new ConcurrentHashMap<String, Integer>();
             visiting = command -> command.withCauseKey(causeOf(command, prefix, visits));
             try {

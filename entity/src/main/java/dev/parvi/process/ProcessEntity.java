@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Stores a process, and decides when its waits are over. The generator writes its subclasses. Not for applications. */
 public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
@@ -96,7 +97,8 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                     + Calls.describe(awaited));
         if (state.hasWait() && awaited.getKind() != Kind.PROCESS)
             info.setWaitsUntil(state.getWait().getUntil());
-        state.getSignalsList().forEach(signal -> info.addUnusedSignals(signal.getName()));
+        for (var signal : state.getSignalsList())
+            if (signal.getKind() == Kind.SIGNAL) info.addUnusedSignals(signal.getName());
         if (state.hasEndedAt()) info.setEndedAt(state.getEndedAt());
         if (state.getResult().hasRejection())
             info.setRejection(state.getResult().getRejection());
@@ -135,11 +137,11 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
     }
 
     private Effect<?> advance(ProcessState state, ProcessTurn turn, Instant now) {
-        // The consumer was reset, and the outcome of this command is gone.
+        // Two deliveries of a turn have other keys if an operator has forced one.
         if (state.getStatus() != Status.RUNNING || state.hasWait() || state.getTurn() != turn.getNumber())
             return done(List.of());
         var events = new ArrayList<ProcessEvent>();
-        if (turn.getCallsCount() + turn.getDroppedCount() > 0)
+        if (turn.getCallsCount() + turn.getExcusedCount() > 0 || turn.getDroppedCount() > 0)
             events.add(event().setAdvanced(turn.toBuilder().clearNext()).build());
         if (!turn.hasEnd()) {
             events.add(turn.hasWait() ? begin(state, turn.getWait(), now) : resumed());
@@ -161,7 +163,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
         if (state.getCancelRequested() && isCancellable(wait)) return resumed();
         var call = wait.getCall();
         for (var signal : state.getSignalsList())
-            if (answers(signal, call)) return resumed(call.toBuilder().setValue(signal.getValue()), now);
+            if (answers(signal, call)) return resumed(Calls.endedBy(call.toBuilder(), signal), now);
         var until =
                 switch (wait.getEndCase()) {
                     case UNTIL -> Calls.instant(wait.getUntil());
@@ -197,7 +199,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
     private Effect<?> signal(ProcessState state, ProcessCall signal, Instant now) {
         if (state.getStatus() != Status.RUNNING) return hasEnded();
         if (state.hasWait() && answers(signal, state.getWait().getCall()))
-            return done(List.of(resumed(state.getWait().getCall().toBuilder().setValue(signal.getValue()), now)));
+            return done(List.of(resumed(Calls.endedBy(state.getWait().getCall().toBuilder(), signal), now)));
         var bytes = state.getSignalsList().stream()
                 .map(ProcessCall::getValue)
                 .mapToLong(ByteString::size)
@@ -219,13 +221,14 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
     }
 
     private Effect<?> notify(ProcessState state, ProcessCall result, Instant now) {
-        var awaited = state.getWait().getCall();
-        if (awaited.getKind() != Kind.PROCESS || !awaited.getName().equals(result.getName())) return done(List.of());
-        return done(List.of(resumed(
-                awaited.toBuilder()
-                        .mergeFrom(result)
-                        .setErasable(result.hasRejection() || !result.getValue().isEmpty()),
-                now)));
+        if (answers(result, state.getWait().getCall()))
+            return done(List.of(resumed(Calls.endedBy(state.getWait().getCall().toBuilder(), result), now)));
+        var isKnown = Stream.concat(state.getCallsList().stream(), state.getSignalsList().stream())
+                .anyMatch(call -> answers(result, call));
+        return done(
+                isKnown || state.getStatus() != Status.RUNNING
+                        ? List.of()
+                        : List.of(event().setSignalled(result).build()));
     }
 
     private Effect<Empty> hasEnded() {

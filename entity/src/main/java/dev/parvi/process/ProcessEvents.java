@@ -35,6 +35,8 @@ final class ProcessEvents {
     }
 
     private static void advance(ProcessState.Builder state, ProcessTurn turn) {
+        for (int place : turn.getExcusedList())
+            state.setCalls(place, state.getCalls(place).toBuilder().setOptional(true));
         turn.getDroppedList().stream().sorted(Comparator.reverseOrder()).forEach(state::removeCalls);
         state.addAllCalls(turn.getCallsList()).clearProgress();
     }
@@ -43,14 +45,15 @@ final class ProcessEvents {
         state.clearWait().setTurn(state.getTurn() + 1);
         if (call.getKind() != ProcessCall.Kind.KIND_UNSPECIFIED) state.addCalls(call);
         IntStream.range(0, state.getSignalsCount())
-                .filter(place -> call.hasValue() && ProcessEntity.answers(state.getSignals(place), call))
+                .filter(place -> Calls.hasOutcome(call) && ProcessEntity.answers(state.getSignals(place), call))
                 .findFirst()
                 .ifPresent(state::removeSignals);
     }
 
     private static void end(ProcessState.Builder state, ProcessEnded end) {
-        var calls = state.getCallsList().stream().map(Journal::withoutData).toList();
-        var signals = state.getSignalsList().stream().map(Journal::withoutData).toList();
+        var calls = state.getCallsList().stream().map(CallJournal::withoutData).toList();
+        var signals =
+                state.getSignalsList().stream().map(CallJournal::withoutData).toList();
         state.clearSignals()
                 .addAllSignals(signals)
                 .clearCalls()

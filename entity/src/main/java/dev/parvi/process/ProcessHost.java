@@ -3,9 +3,11 @@ package dev.parvi.process;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.ListQuery;
+import dev.parvi.protobuf.ProcessEvent;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a process needs of the delivery in which it runs, beyond what consumers get. Not for applications. */
@@ -21,6 +23,9 @@ public interface ProcessHost extends EventContext {
 
     /** Returns the failure that holds the event until the code is repeatable again, or an operator forces it. */
     RuntimeException differs(String how);
+
+    /** Returns whether the process has stored such an event after the one that is delivered. */
+    boolean isFollowedBy(Predicate<ProcessEvent> kind);
 
     /** Starts the time limit of the delivery again. */
     void onProgress();

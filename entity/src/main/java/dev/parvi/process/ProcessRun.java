@@ -41,7 +41,7 @@ final class ProcessRun implements ProcessContext {
     private final EntityType<?, ?> type;
     private final ProcessState state;
     private final ProcessHost host;
-    private final Turn turn;
+    private final CurrentTurn turn;
     private final ProcessCommands commands;
     private final ProcessSteps steps;
     private final Random random;
@@ -57,7 +57,7 @@ final class ProcessRun implements ProcessContext {
         this.type = type;
         this.state = state;
         this.host = host;
-        this.turn = new Turn(state, host);
+        this.turn = new CurrentTurn(state, host);
         this.commands = new ProcessCommands(type, name, turn, host);
         this.steps = new ProcessSteps(name, turn, host);
         // The algorithm of this class is specified, so another JDK replays the same numbers.
@@ -98,7 +98,7 @@ final class ProcessRun implements ProcessContext {
             if (stop == null && cause instanceof Rejection rejection) return ended(status, rejection);
             if (stop == null && cause instanceof StepFailed failed)
                 return ended(status, Rejection.of(Rejection.Code.FAILED_PRECONDITION, steps.describe(failed)));
-            if (stop == null ? isCancelled() : stop.isCancellation)
+            if (stop == null || turn.hasFailed(stop) ? isCancelled() : stop.isCancellation)
                 return ended(
                         ProcessInfo.Status.CANCELLED,
                         Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the process was cancelled"));

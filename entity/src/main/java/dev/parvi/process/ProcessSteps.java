@@ -27,12 +27,12 @@ final class ProcessSteps {
     private static final ThreadLocal<@Nullable Boolean> IN_STEP = new ThreadLocal<>();
 
     private final String process;
-    private final Turn turn;
+    private final CurrentTurn turn;
     private final ProcessHost host;
     private final Map<String, Integer> counts = new HashMap<>();
     private final Map<StepFailed, String> thrown = new IdentityHashMap<>(2);
 
-    ProcessSteps(String process, Turn turn, ProcessHost host) {
+    ProcessSteps(String process, CurrentTurn turn, ProcessHost host) {
         this.process = process;
         this.turn = turn;
         this.host = host;
@@ -55,8 +55,9 @@ final class ProcessSteps {
         int number = counts.merge(name, 1, Integer::sum);
         var asked = Calls.of(ProcessCall.Kind.STEP, number == 1 ? name : name + " #" + number);
         var call = turn.repeat(asked);
-        if (call == null || Journal.isUnfinished(call)) {
-            turn.begin(asked);
+        if (call == null || CallJournal.isUnfinished(call) || host.isForced() && isUnreadable(call, type)) {
+            turn.begin(asked, call != null);
+            if (call != null) turn.dropLastRepeated();
             asked.setAttempts(call == null ? 1 : call.getAttempts() + 1);
             call = attempt(asked, process + "/" + number + "/" + name, type, retry, code);
         }
@@ -66,10 +67,23 @@ final class ProcessSteps {
             throw failure;
         }
         try {
-            return (T) ResultValues.decode(Calls.parse(Value.getDefaultInstance(), call.getValue()), type);
+            return (T) valueOf(call, type);
         } catch (IllegalArgumentException unfit) {
-            throw turn.fail(host.differs(
-                    "it cannot read the result of " + Calls.describe(call) + ", because " + unfit.getMessage()));
+            throw turn.differ(
+                    "it cannot read the result of " + Calls.describe(call) + ", because " + unfit.getMessage());
+        }
+    }
+
+    private static @Nullable Object valueOf(ProcessCall call, Class<?> type) {
+        return ResultValues.decode(Calls.parse(Value.getDefaultInstance(), call.getValue()), type);
+    }
+
+    private static boolean isUnreadable(ProcessCall call, Class<?> type) {
+        try {
+            if (call.hasValue()) valueOf(call, type);
+            return false;
+        } catch (IllegalArgumentException unfit) {
+            return true;
         }
     }
 

@@ -21,7 +21,7 @@ import dev.parvi.http.exchange.RequestHead;
 import dev.parvi.http.exchange.RequestPath;
 import dev.parvi.metrics.HttpFigures;
 import dev.parvi.metrics.RequestMetrics;
-import dev.parvi.process.Waits;
+import dev.parvi.process.ReplyWait;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.traces.RequestSpan;
 import java.time.Duration;
@@ -50,7 +50,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
     private static final String STOPPED = "this node is stopping or has stopped";
 
     private final EntityClient entities;
-    private final Waits waits;
+    private final ReplyWait waits;
     private final HttpSettings settings;
     private final ExternalMessages messages;
     private final Map<EntityType<?, ?>, Map<EntityType.Method, RequestMetrics>> methods = new IdentityHashMap<>();
@@ -67,10 +67,10 @@ public final class LocalClient implements EntityClient, AutoCloseable {
             ActorSystem system,
             List<EntityType<?, ?>> types,
             EntityClient entities,
-            Waits.Changes changes,
+            ReplyWait.Changes changes,
             HttpSettings settings) {
         this.entities = entities;
-        this.waits = new Waits(this, changes, () -> isDraining);
+        this.waits = new ReplyWait(this, changes, () -> isDraining);
         this.settings = settings;
         this.messages = new ExternalMessages(types, settings);
         for (var type : types) {

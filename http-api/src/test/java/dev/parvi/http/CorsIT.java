@@ -68,7 +68,7 @@ class CorsIT {
                 .doesNotContainKey("access-control-allow-credentials");
         assertThat(answer.headers().firstValue("access-control-allow-headers").orElseThrow())
                 .containsIgnoringCase("Content-Type, Idempotency-Key, If-Match, If-None-Match, Last-Event-ID,"
-                        + " Min-Revision, Request-Timeout, traceparent");
+                        + " Min-Revision, Prefer, Request-Timeout, traceparent");
         assertThat(SERVER.entities.attempts()).isEmpty();
     }
 
@@ -113,7 +113,7 @@ class CorsIT {
                     .containsEntry(
                             "access-control-expose-headers",
                             List.of(
-                                    "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Parvi-Revision, Possibly-Outdated, Retry-After, Unreadable-Fields"));
+                                    "Allow, ETag, Idempotency-Key, Idempotency-Replayed, Location, Parvi-Revision, Possibly-Outdated, Process-Ended, Retry-After, Unreadable-Fields"));
             assertThat(answer.headers().allValues("vary")).contains("Origin");
         }
     }

@@ -12,6 +12,15 @@ final class ServicesTest {
         assertThat(ServiceLoader.load(Entity.class).stream()
                         .map(found -> found.get().type().name()))
                 .containsExactlyInAnyOrder(
-                        "account", "auction", "car", "room", "driver", "playback", "reminder", "ride", "transfer");
+                        "account",
+                        "auction",
+                        "car",
+                        "room",
+                        "driver",
+                        "playback",
+                        "reminder",
+                        "ride",
+                        "transfer",
+                        "wire");
     }
 }

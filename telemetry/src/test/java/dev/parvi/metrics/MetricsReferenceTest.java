@@ -48,6 +48,8 @@ class MetricsReferenceTest {
             var consumer = ConsumerMetrics.of("follow-ups", "0-3");
             consumer.onHandled();
             consumer.onTimer(1);
+            consumer.onStepRetried();
+            ConsumerMetrics.showAge("wire", 1);
             consumer.showHeld(1);
             ConsumerMetrics.showLag("follow-ups", 1);
             var backup = new BackupMetrics();

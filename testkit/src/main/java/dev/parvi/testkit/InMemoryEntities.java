@@ -7,7 +7,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
-import dev.parvi.process.Waits;
+import dev.parvi.process.ReplyWait;
 import dev.parvi.testkit.simulation.MemoryNode;
 import java.time.Clock;
 import java.time.Duration;
@@ -60,7 +60,7 @@ public final class InMemoryEntities implements EntityClient {
     @Override
     public synchronized CompletableFuture<CommandOutcome> askAndWait(
             EntityCommand command, Predicate<Message> condition) {
-        return new Waits(this, this::awaitChange, () -> false).ask(command, condition);
+        return new ReplyWait(this, this::awaitChange, () -> false).ask(command, condition);
     }
 
     private synchronized CompletableFuture<Long> awaitChange(EntityCommand about, long revision, Duration atMost) {

@@ -57,7 +57,7 @@ final class ProcessSimulationTest {
 
     @Test
     void a_turn_that_forgets_earlier_commands_is_found() {
-        assertFound("the money|each command once", broken("state", result -> {
+        assertFound("the money|each command once|held although the code has not changed", broken("state", result -> {
             var state = (ProcessState) result;
             return state.getTurn() == 1 ? state.toBuilder().clearCalls().build() : state;
         }));

@@ -308,6 +308,21 @@ final class ProcessTest {
     }
 
     @Test
+    void a_process_gets_the_result_of_another_that_was_removed_before_it_waited_for_that() {
+        errand.replace((request, process) -> {
+            if (request.getAmount() > 0)
+                return Errand.nudge(process, ofDays(request.getAmount())).orElse(request);
+            return process.all(List.of(50, 1), days -> ErrandClient.of(process).run("c" + days, note("", days)))
+                    .get(1);
+        });
+        errands.start("p", NOTHING);
+        entities.advance(ofDays(51));
+
+        assertThatThrownBy(() -> errands.get("c1")).hasMessageContaining("was removed");
+        assertThat(errands.run("p", NOTHING).getAmount()).isOne();
+    }
+
+    @Test
     void a_fan_out_visits_each_entity_once_although_that_moves_it_in_the_index() {
         for (var n = 0; n < 1_100; n++) JarClient.blocking(entities).add("j" + n, note("", 1));
         errand.replace((request, process) -> {
@@ -340,7 +355,7 @@ final class ProcessTest {
             while (true) JarClient.blocking(process).get("large", Empty.getDefaultInstance());
         });
 
-        assertThatThrownBy(() -> errands.run("e", NOTHING)).hasMessageContaining("10,000 calls with 1 MiB");
+        assertThatThrownBy(() -> errands.run("e", NOTHING)).hasMessageContaining("10,000 calls, and 1 MiB");
         assertThat(amount("undone")).isOne();
     }
 

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,6 +139,11 @@ public final class CommandSender implements DeliveryClient {
             answers.onGiven(StepResult.newBuilder().setName(marker.name).setValue(ByteString.EMPTY));
         run(() -> marker.answer.complete(isAfter));
         return true;
+    }
+
+    @Override
+    public boolean isFollowedBy(Predicate<Logs.Entry> kind) {
+        return states.isFollowedBy(context.stored(), kind);
     }
 
     @Override

@@ -27,6 +27,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.process.ProcessHost;
 import dev.parvi.protobuf.EventsRemoved;
 import dev.parvi.protobuf.Expiry;
+import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.Tombstone;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -43,6 +44,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -282,6 +284,13 @@ public final class DeliveryContext implements ProcessHost {
             Function<String, ? extends CompletableFuture<?>> visit,
             Consumer<String> onProgress) {
         FanOut.run(this, list, visit, onProgress);
+    }
+
+    @Override
+    public boolean isFollowedBy(Predicate<ProcessEvent> kind) {
+        var prototype = ProcessEvent.getDefaultInstance();
+        return failingWith(
+                () -> client.isFollowedBy(later -> later.has(prototype) && kind.test(later.payload(prototype))));
     }
 
     @Override

@@ -117,9 +117,8 @@ final class EntityCall {
      */
     private void tryNextNumber() {
         var receiver = command.entity();
-        var recorded = scope.steps.recorded().stream()
-                .filter(step ->
-                        step.getReceiver().equals(receiver) && step.getName().matches("/\\d+/"))
+        var recorded = scope.steps.recordedFor(receiver).stream()
+                .filter(step -> step.getName().matches("/\\d+/"))
                 .map(PlannedStep::getName);
         var withoutKey = command.withKey("", false);
         command = Stream.concat(recorded, Stream.iterate(0, n -> n + 1).map(n -> "/" + n + "/"))

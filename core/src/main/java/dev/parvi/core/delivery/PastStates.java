@@ -1,6 +1,7 @@
 package dev.parvi.core.delivery;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.util.BoundedMaps;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /** Computes the states that entities had after the events that one worker delivers. Thread-safe; its methods block. */
 public final class PastStates {
@@ -41,6 +43,18 @@ public final class PastStates {
                     .warn("starts from the state of " + event.log() + " at revision " + event.shownRevision()
                             + ", because earlier events were removed; so it may for other entities");
         return isRemoved;
+    }
+
+    /** Events after the head may still be discarded, so it is read first. */
+    boolean isFollowedBy(Logs.Entry event, Predicate<Logs.Entry> kind) {
+        var found = new AtomicBoolean();
+        await(host.store()
+                .head(event.log())
+                .thenCompose(head -> LogPages.scan(host.store(), event.log(), event.revision() + 1, head, later -> {
+                    found.set(kind.test(later));
+                    return !found.get();
+                })));
+        return found.get();
     }
 
     Message after(Logs.Entry event) {

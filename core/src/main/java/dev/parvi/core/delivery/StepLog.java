@@ -38,6 +38,8 @@ public final class StepLog {
     private final DeliveryContext context;
     private final Set<PlannedStep> recorded = new LinkedHashSet<>();
 
+    private final Map<String, List<PlannedStep>> byReceiver = new HashMap<>();
+
     /** The steps of other deliveries that this one has not repeated yet. */
     private final Set<PlannedStep> missing = new LinkedHashSet<>();
 
@@ -74,12 +76,22 @@ public final class StepLog {
     /**
      * Returns an entry without steps for the first event that a purge leaves. It fences the deliveries of removed events that have read the log.
      * A consumer that lacks these events starts from the state at this one, so the entry has that key.
+     *
+     * @param place that of the fence if the log has had only fences, which must not pass for steps; otherwise 0
      */
-    public static EventRecord fenceBefore(Logs.Entry first) {
-        return entry(
+    public static EventRecord fenceBefore(Logs.Entry first, long place) {
+        var fence = entry(
                 PlannedSteps.getDefaultInstance(),
                 first.shownRevision() + OF_START,
-                first.event().getTimeMillis());
+                first.event().getTimeMillis())
+                .toBuilder();
+        fence.getOutcomeBuilder().setRevision(place);
+        return fence.build();
+    }
+
+    /** Returns whether the log has had only fences up to this entry. */
+    public static boolean followsOnlyFences(Logs.Entry entry) {
+        return entry.event().getOutcome().getRevision() == entry.revision();
     }
 
     private static EventRecord entry(PlannedSteps steps, String key, long millis) {
@@ -140,14 +152,19 @@ public final class StepLog {
 
     private void onRead(long stored, List<Logs.Entry> found) {
         head = stored;
-        hasOtherEntries = stored > found.size();
+        var fences = found.stream()
+                .filter(StepLog::followsOnlyFences)
+                .mapToLong(Logs.Entry::revision)
+                .max()
+                .orElse(0);
+        hasOtherEntries = stored - fences
+                > found.stream().filter(entry -> entry.revision() > fences).count();
         results.clear();
         for (var entry : found) {
             var planned = entry.payload(PlannedSteps.getDefaultInstance());
             isRenumbered |= planned.getRenumbered();
             planned.getResultsList().forEach(this::onStored);
-            for (var step : planned.getStepsList())
-                if (recorded.add(step) && !repeated.contains(step)) missing.add(step);
+            for (var step : planned.getStepsList()) if (record(step) && !repeated.contains(step)) missing.add(step);
         }
     }
 
@@ -184,6 +201,20 @@ public final class StepLog {
         return missing.remove(step);
     }
 
+    /** Returns the steps for one receiver, in the order in which they were stored. */
+    List<PlannedStep> recordedFor(String receiver) {
+        return byReceiver.getOrDefault(receiver, List.of());
+    }
+
+    private boolean record(PlannedStep step) {
+        var isNew = recorded.add(step);
+        if (isNew)
+            byReceiver
+                    .computeIfAbsent(step.getReceiver(), first -> new ArrayList<>(1))
+                    .add(step);
+        return isNew;
+    }
+
     /** Returns all steps, in the order in which they were stored. */
     Collection<PlannedStep> recorded() {
         return recorded;
@@ -212,7 +243,7 @@ public final class StepLog {
         request = host.watch(host.store().append(log, head, List.of(event)).thenApply(isStored -> () -> {
             head = isStored ? head + 1 : -1;
             if (!isStored) return;
-            recorded.addAll(entry.getStepsList());
+            entry.getStepsList().forEach(this::record);
             entry.getResultsList().forEach(this::onStored);
             isRenumbered |= entry.getRenumbered();
         }));

@@ -40,6 +40,7 @@ final class DryDelivery implements WorkerHost, EntityClient {
     private final Map<String, Entity<?, ?>> entities;
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile boolean isAtEffect;
+    private volatile String delivered = "";
 
     DryDelivery(DeliveryStore store, Map<String, Entity<?, ?>> entities) {
         this.entities = entities;
@@ -52,6 +53,7 @@ final class DryDelivery implements WorkerHost, EntityClient {
 
     /** Returns why a worker would hold the event, or an empty result if it would go on. */
     Optional<Throwable> deliver(EventConsumer<?> consumer, Logs.Entry event) throws InterruptedException {
+        delivered = event.log();
         var uptime = 0L;
         var sender = new CommandSender(this, consumer, event, new PastStates(this), Map.of());
         var delivery = new Delivery(this, sender, false, new Tick(0, uptime));
@@ -76,6 +78,12 @@ final class DryDelivery implements WorkerHost, EntityClient {
 
     @Override
     public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
+        // After a bug, a process asks whether it was cancelled.
+        if (command.type().isProcess()
+                && command.method().isQuery()
+                && command.entity().equals(delivered))
+            return CompletableFuture.completedFuture(
+                    new CommandOutcome.Completed(0, command.method().reply(), false));
         if (command.idempotencyKey().isEmpty()) return stop();
         var origin = command.origin().name();
         return find(

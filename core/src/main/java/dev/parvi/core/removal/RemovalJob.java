@@ -26,6 +26,9 @@ final class RemovalJob {
     final List<DeliveryStore.Extent> logs;
     final List<RemovalPlan> plans = new ArrayList<>(1);
 
+    /** For each log of steps that begins with fences, the last of them. */
+    final Map<String, Long> onlyFences = new HashMap<>(0);
+
     /** The revision of the log of copies since which no consumer has needed the data. */
     long mark = UNMARKED;
 

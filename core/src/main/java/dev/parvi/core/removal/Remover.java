@@ -110,6 +110,9 @@ final class Remover {
             var plan = new AtomicReference<>(RemovalPlan.of(job.removal, log));
             return job.pages(store, log, log.head(), page -> {
                         var before = Objects.requireNonNull(plan.get());
+                        for (var entry : page)
+                            if (before.kind() == DataKind.STEPS && StepLog.followsOnlyFences(entry))
+                                job.onlyFences.put(entry.log(), entry.revision());
                         return progress.read(
                                         job.removal.entity(), before.needsReceivers(page), before.readers(page), copies)
                                 .thenApply(others -> plan.updateAndGet(same -> before.with(page, others, nowMillis))
@@ -167,15 +170,21 @@ final class Remover {
                                         if (StepLog.placeOf(entry) < removal.place()) throw removal.interrupted();
                                         return true;
                                     })
-                                    .thenCompose(
-                                            read -> removal.isForced() ? fence(removal, log, head) : Futures.done()));
+                                    .thenCompose(read -> removal.isForced()
+                                            ? fence(
+                                                    removal,
+                                                    log,
+                                                    head,
+                                                    head == 0 || head.equals(job.onlyFences.get(log)))
+                                            : Futures.done()));
                 }));
     }
 
     /** A forced purge does not wait for the deliveries of the events that it removes, so they could still store steps. */
-    private CompletableFuture<Void> fence(Removal removal, String log, long head) {
+    private CompletableFuture<Void> fence(Removal removal, String log, long head, boolean followsOnlyFences) {
         return LogPages.first(store, removal.entity(), removal.place(), Long.MAX_VALUE)
-                .thenCompose(first -> store.append(log, head, List.of(StepLog.fenceBefore(first.orElseThrow()))))
+                .thenCompose(first -> store.append(
+                        log, head, List.of(StepLog.fenceBefore(first.orElseThrow(), followsOnlyFences ? head + 1 : 0))))
                 .thenAccept(isStored -> {
                     if (!isStored) throw removal.interrupted();
                 });

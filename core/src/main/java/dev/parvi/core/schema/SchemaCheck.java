@@ -153,6 +153,8 @@ public final class SchemaCheck {
 
     /** A renamed service looks like a new entity type without entities, beside an old one that nothing serves. */
     private List<Problem> renamed(EntityType<?, ?> type) {
+        // All processes have the same events. One that is renamed is found by its missing consumer.
+        if (type.isProcess()) return List.of();
         return unserved().stream()
                 .filter(name -> !Collections.disjoint(before(name).getEventNamesList(), type.eventNames()))
                 .map(name -> new Problem(

@@ -136,12 +136,12 @@ final class RetryingCall<R> {
         // An earlier call with this key may have been executed.
         isUnknown |= latest.code().equals("key-expired");
         var otherwise = call.otherwise();
+        isUnknown |= isWaiting;
+        isWaiting = false;
         if (otherwise != null && latest.code().equals("unknown-key"))
             complete(new Reply<>(otherwise, answer.revision(), "", false));
-        else if ((isUnknown || isWaiting)
-                && !call.isQuery()
-                && !latest.code().equals("key-reused")
-                && !answer.isResultOfProcess()) giveUp();
+        else if (isUnknown && !call.isQuery() && !latest.code().equals("key-reused") && !answer.isResultOfProcess())
+            giveUp();
         else fail(new RejectedException(description(), latest, call.key()));
     }
 

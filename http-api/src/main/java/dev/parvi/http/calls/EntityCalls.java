@@ -22,11 +22,12 @@ import dev.parvi.http.responses.BodyReader;
 import dev.parvi.http.responses.PendingAnswer;
 import dev.parvi.http.routes.Target;
 import dev.parvi.http.streams.EntityHistory;
-import dev.parvi.process.Waits;
+import dev.parvi.process.ReplyWait;
 import dev.parvi.traces.RequestSpan;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
@@ -44,6 +45,9 @@ public final class EntityCalls {
     private final AdmissionFilter admissionFilter;
     private final Callers callers;
     private final FreshKeys keys = new FreshKeys();
+
+    /** Requests that wait count as open, so they must leave room for others. */
+    private final Semaphore waiters;
 
     public EntityCalls(
             EntityClient client,
@@ -64,6 +68,8 @@ public final class EntityCalls {
         this.retries = retries;
         this.admissionFilter = admissionFilter;
         this.callers = callers;
+        this.waiters = new Semaphore(
+                (settings.admission().requestsMax() + settings.admission().queueMax()) / 2);
     }
 
     /** Responds to a command or a query. Throws a {@link Refusal} for faults that are found before the body has arrived. */
@@ -175,7 +181,7 @@ public final class EntityCalls {
                                         ? waited(sender, command, first, permit)
                                                 .thenApply(last -> last.map(
                                                                 ended -> marked(ended, response(ended, request, shown)))
-                                                        .orElseGet(this::stillRunning))
+                                                        .orElseGet(() -> stillRunning(first)))
                                         : CompletableFuture.completedFuture(response(outcome, request, shown)))
                                 : asked.thenApply(outcome -> response(outcome, request, shown));
                     });
@@ -189,31 +195,35 @@ public final class EntityCalls {
         /** Waits for the end of a process, or until the entity of a query has another revision. There is no outcome only if a process still runs. */
         private CompletableFuture<Optional<CommandOutcome>> waited(
                 EntityClient sender, EntityCommand command, CommandOutcome.Completed first, Permit permit) {
+            // A reply that depends on the time may change at any revision.
+            if (first.dependsOnContext() || !waiters.tryAcquire())
+                return CompletableFuture.completedFuture(
+                        command.method().isQuery() ? Optional.of(first) : Optional.empty());
             permit.waits();
             var endNanos =
                     startedNanos + head.preferredWait().orElse(head.timeout()).toNanos();
             var until = command.withDeadline(Instant.now().plusNanos(endNanos - System.nanoTime()));
-            var waits = new Waits(
+            var waits = new ReplyWait(
                     query -> retries.ask(sender, query, endNanos, () -> {}),
                     (about, revision, atMost) -> history.awaitHead(about.type(), about.id(), revision, atMost),
                     retries::isEnding);
-            return command.method().isQuery()
+            var ended = command.method().isQuery()
                     ? waits.until(until, first, reply -> !head.isAtRevision(reply.revision()))
                             .thenApply(changed -> changed.or(() -> Optional.of(first)))
                     : waits.resultOf(until, first);
+            return ended.whenComplete((last, failure) -> waiters.release());
         }
 
         /** Unlike other rejections, that of a process is stored, so a client that has lost an earlier answer can rely on it. */
         private HttpResponse marked(CommandOutcome outcome, HttpResponse response) {
-            var isResult = !target.route().method().isQuery()
-                    && outcome instanceof Rejection rejection
-                    && rejection.code().isForAuthors();
+            var isResult = !target.route().method().isQuery() && outcome instanceof Rejection;
             return isResult ? Answers.ofEndedProcess(response) : response;
         }
 
-        private HttpResponse stillRunning() {
+        private HttpResponse stillRunning(CommandOutcome.Completed started) {
             pending.setCountedAs(ProblemKind.STILL_RUNNING.code());
-            return Answers.stillRunning(key, RequestPath.ofEntity(target.route().type(), target.id()));
+            return Answers.stillRunning(
+                    started, key, RequestPath.ofEntity(target.route().type(), target.id()));
         }
 
         private void chooseFormat(BodyFormat sent) {

@@ -159,11 +159,14 @@ public final class Answers {
     }
 
     /** Returns the response to the start of a process that has not ended. */
-    public static HttpResponse stillRunning(String key, String path) {
+    public static HttpResponse stillRunning(CommandOutcome.Completed started, String key, String path) {
         var problem = HttpProblem.of(
                 ProblemKind.STILL_RUNNING,
                 "the process has started and still runs; send Run again to wait for its result");
-        var headers = with(new RawHeader("Location", path), keyed(with(NO_STORE, NO_HEADERS), key));
+        var headers = with(
+                new RawHeader("Location", path),
+                with(etag(started.revision()), keyed(with(NO_STORE, NO_HEADERS), key)));
+        if (started.replayed()) headers = with(REPLAYED, headers);
         return (HttpResponse) empty(ACCEPTED, headers).addAttribute(PROBLEM, problem.withKey(key));
     }
 

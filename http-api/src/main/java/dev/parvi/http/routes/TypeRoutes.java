@@ -94,9 +94,9 @@ public record TypeRoutes(
                 type + " has no query named Get; add one of its methods to the path: " + list(methods.keySet()));
     }
 
-    /** Returns the shape of the replies of an rpc, or empty if this release has no such rpc. */
+    /** Returns the shape of the replies of an rpc, or empty if this release has no such rpc. The stored reply to Run is not its result. */
     public Optional<MessageShape> reply(String rpc) {
-        return routes().filter(route -> route.method().name().equals(rpc))
+        return routes().filter(route -> route.method().name().equals(rpc) && !type.isRun(route.method()))
                 .map(MethodRoute::reply)
                 .findFirst();
     }

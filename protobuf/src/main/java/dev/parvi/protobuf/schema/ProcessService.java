@@ -16,6 +16,9 @@ import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +33,8 @@ public final class ProcessService {
     /** The files with the messages of the added rpcs. */
     public static final List<FileDescriptor> IMPORTS =
             List.of(ProcessInfo.getDescriptor().getFile(), Empty.getDescriptor().getFile());
+
+    private static final Map<String, String> RULES = Map.of(GET, "principal.id == state.principal", CANCEL, "false");
 
     private ProcessService() {}
 
@@ -85,6 +90,24 @@ public final class ProcessService {
                 : compiled;
     }
 
+    /** Returns the source of a file with the rpcs that the completed service of a process has gained. */
+    public static String forClients(String source, ServiceDescriptor process) {
+        var declared = process.getFile().getDependencies().get(0).findServiceByName(process.getName());
+        var added = process.getMethods().stream()
+                .filter(rpc -> declared.findMethodByName(rpc.getName()) == null)
+                .map(rpc -> "\n  rpc " + rpc.getName() + "(."
+                        + rpc.getInputType().getFullName() + ") returns (."
+                        + rpc.getOutputType().getFullName() + ")"
+                        + (rpc.getName().equals(GET) ? " { option idempotency_level = NO_SIDE_EFFECTS; }" : ";"))
+                .collect(Collectors.joining());
+        var imports = IMPORTS.stream()
+                .map(FileDescriptor::getName)
+                .filter(name -> !source.matches("(?s).*\\bimport\\b[^;]*" + Pattern.quote(name) + ".*"))
+                .map(name -> "\nimport \"" + name + "\";\n")
+                .collect(Collectors.joining());
+        return source.replaceFirst("(?m)^\\s*service\\s+" + process.getName() + "\\s*\\{", "$0" + added) + imports;
+    }
+
     private static FileDescriptor link(FileDescriptorProto file, List<FileDescriptor> imports) {
         try {
             return FileDescriptor.buildFrom(
@@ -110,16 +133,18 @@ public final class ProcessService {
         var get = rpc(GET, ProcessInfo.getDescriptor());
         get.getOptionsBuilder().setIdempotencyLevel(IdempotencyLevel.NO_SIDE_EFFECTS);
         var cancel = rpc(CANCEL, Empty.getDescriptor());
-        if (needsRules(service)) {
-            get.getOptionsBuilder().setExtension(OptionsProto.allow, "principal.id == state.principal");
-            cancel.getOptionsBuilder().setExtension(OptionsProto.allow, "false");
-        }
+        var needsRules = needsRules(service);
         for (var rpc : List.of(get, cancel))
             if (service.getMethodList().stream().noneMatch(own -> own.getName().equals(rpc.getName())))
                 service.addMethod(rpc);
+        for (var rpc : service.getMethodBuilderList())
+            if (needsRules
+                    && RULES.containsKey(rpc.getName())
+                    && !rpc.getOptions().hasExtension(OptionsProto.allow))
+                rpc.getOptionsBuilder().setExtension(OptionsProto.allow, RULES.get(rpc.getName()));
     }
 
-    /** An rpc without a rule is open to all who have signed in. An author who has written rules does not expect that of rpcs that are not visible. */
+    /** An rpc without a rule is open to all who have signed in. An author who has written rules does not expect that of these two. */
     private static boolean needsRules(ServiceDescriptorProto.Builder service) {
         var options = service.getOptions();
         return options.getExtension(OptionsProto.access).getRpcs().isEmpty()

@@ -4,6 +4,7 @@ import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.Rejection;
 import dev.parvi.metrics.ConsumerMetrics;
 import dev.parvi.protobuf.ConsumersView;
 import dev.parvi.tasks.PeriodicTask;
@@ -48,7 +49,7 @@ public final class ConsumerLag {
             else ConsumerMetrics.hideAge(type);
     }
 
-    /** The last value remains while the index is built, or the process moves to another node. */
+    /** The last value remains while the index is built, or the process does not answer. */
     private void showAge(String type, LongSupplier clockMillis) {
         try {
             ConsumerMetrics.showAge(
@@ -57,7 +58,7 @@ public final class ConsumerLag {
                             .oldest(type)
                             .map(start -> clockMillis.getAsLong() - start.toEpochMilli())
                             .orElse(0L));
-        } catch (NotServing | OutcomeUnknown unavailable) {
+        } catch (NotServing | OutcomeUnknown | Rejection unavailable) {
             return;
         }
     }

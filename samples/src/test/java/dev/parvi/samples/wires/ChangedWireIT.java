@@ -165,6 +165,49 @@ final class ChangedWireIT {
     }
 
     @Test
+    void forced_code_that_waits_before_the_earlier_calls_neither_repeats_them_nor_lacks_their_compensations() {
+        for (var id : List.of("forced", "withdrawn")) {
+            Consumer<ProcessContext> earlier = process -> {
+                pay(process, id);
+                process.onFailure(() -> pay(process, id + "-refund"));
+                Release.awaitApproval(process);
+            };
+            begin(id, earlier);
+            var wire = WireHttpClient.of(parvi, id);
+            wire.get().until(ProcessInfo::hasWaitsUntil).within(WAIT_MAX).send();
+            IN_USE.functions.put(id, process -> {
+                pay(process, id + "-fee");
+                if (id.equals("forced")) process.sleep(Duration.ofMillis(1));
+                earlier.accept(process);
+            });
+            (id.equals("forced") ? wire.approve(Approval.getDefaultInstance()) : wire.cancel()).send();
+            await().atMost(WAIT_MAX)
+                    .until(() -> run(new ConsumersCommand(), "wire-process").contains("wire/" + id));
+            run(new ConsumersCommand(), "wire-process", "--force", "wire/" + id);
+        }
+
+        assertThat(List.of(end("forced"), end("withdrawn")))
+                .containsExactly(ProcessInfo.Status.COMPLETED, ProcessInfo.Status.CANCELLED);
+        assertThat(Stream.of("forced", "forced-fee", "withdrawn", "withdrawn-refund")
+                        .map(ChangedWireIT::balance))
+                .containsOnly(1L);
+    }
+
+    @Test
+    void a_reset_adds_nothing_to_a_process_that_has_ended() {
+        begin("ended", process -> pay(process, "ended"));
+        end("ended");
+        IN_USE.functions.put("ended", process -> pay(process, "added"));
+
+        run(new ConsumersCommand(), "wire-process", "--reset", "first");
+        begin("later", process -> {});
+        end("later");
+        await().atMost(WAIT_MAX)
+                .until(() -> run(new ConsumersCommand(), "wire-process").matches("(?s).* 0 s +0\\s*"));
+        assertThat(balance("added")).isZero();
+    }
+
+    @Test
     void a_marker_lets_a_consumer_add_a_step_for_the_events_that_have_not_passed_it() {
         var steps = new ArrayList<String>();
         BONUSES.reaction = context -> {

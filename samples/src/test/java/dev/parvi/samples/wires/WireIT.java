@@ -64,6 +64,8 @@ final class WireIT {
         assertThat(text(post("/wire/small/run", LARGE))).startsWith("409").contains("another request");
         assertThat(get("/wire/small").body())
                 .contains("\"status\":\"COMPLETED\"", "wires.v1.WireResult\",\"outcome\":\"COMPLETED\"");
+        post("/wire/keyed/run", SMALL, "Idempotency-Key", "k1");
+        assertThat(get("/wire/keyed/commands/k1").body()).contains("completed").doesNotContain("reply");
         assertThat(post("/wire/small/.Advance", "{}").statusCode()).isEqualTo(404);
 
         var poor = post("/wire/poor/run", SMALL.replace("ann", "nobody"), "Request-Timeout", "60");

@@ -67,6 +67,8 @@ public final class ConsumersCommand implements Callable<Integer> {
     public Integer call() {
         if (change != null && name == null)
             throw StartFailure.usage("Specify the consumer, such as parvi consumers follow-ups.");
+        if (change != null && change.force != null && change.isForAll() && Purger.isName(String.valueOf(name)))
+            throw StartFailure.usage("A forced purge takes events from consumers, so force each entity by its name.");
         var url = node.url();
         var out = spec.commandLine().getOut();
         var answer = node.ask(url, name == null ? "/consumers" : "/consumers/" + ManagementClient.segment(name));
@@ -146,7 +148,7 @@ public final class ConsumersCommand implements Callable<Integer> {
                 names = "--force",
                 paramLabel = "ENTITY",
                 description =
-                        "Send the commands of this entity's event that differ from earlier ones, or purge it now. Also takes all.")
+                        "Send the commands of this entity's event that differ from earlier ones, or purge it now. For a consumer also: all.")
         private @Nullable String force;
 
         @Option(

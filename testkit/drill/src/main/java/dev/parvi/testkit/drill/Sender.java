@@ -37,6 +37,8 @@ final class Sender {
                 .header("Content-Type", "application/json")
                 // The binary reply can be compared with the stored one byte by byte.
                 .header("Accept", "application/protobuf, application/problem+json")
+                // The start of a process is the command that can be compared with the store.
+                .header("Prefer", "respond-async")
                 .header("Request-Timeout", ASKED_SECONDS);
         if (request.isDeletion()) asked.DELETE();
         else asked.POST(HttpRequest.BodyPublishers.ofString(request.json()));

@@ -269,7 +269,7 @@ final class LostReport {
     private static @Nullable MessageJson reply(Missing command, EntityType<?, ?> type) {
         var event = command.last();
         var method = type.method(event.getMethod());
-        if (method == null || !event.hasOutcome()) return null;
+        if (method == null || !event.hasOutcome() || type.isRun(method)) return null;
         var reply = StoredEvents.parsed(method.reply(), event.getOutcome().getReply());
         return reply == null ? null : MessageJson.of(StateView.shown(reply));
     }

@@ -6,6 +6,7 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandOutcome.Completed;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.ProcessInfo;
@@ -27,7 +28,7 @@ import java.util.function.Predicate;
  * @param client repeats attempts until the deadline
  * @param isEnding whether the node stops, which ends a wait like its deadline
  */
-public record Waits(EntityClient client, Changes changes, BooleanSupplier isEnding) {
+public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier isEnding) {
     /** A killed owner reports no change, and a reply may also depend on the time. */
     private static final Duration ASKED_EVERY = Duration.ofSeconds(2);
 
@@ -78,8 +79,10 @@ public record Waits(EntityClient client, Changes changes, BooleanSupplier isEndi
                 ProcessInfo.newBuilder().setStatus(ProcessInfo.Status.RUNNING).build(),
                 false);
         return until(get, running, info -> ((ProcessInfo) info.reply()).getStatus() != ProcessInfo.Status.RUNNING)
-                .thenApply(last -> last.map(
-                        outcome -> outcome instanceof Completed info ? resultIn(info, run, started) : outcome));
+                .thenApply(last -> last.map(outcome -> outcome instanceof Completed info
+                        ? resultIn(info, run, started)
+                        : new OutcomeUnknown(
+                                "the process has started, but cannot be read: " + ((Throwable) outcome).getMessage())));
     }
 
     private static CommandOutcome resultIn(Completed ended, EntityCommand run, Completed started) {

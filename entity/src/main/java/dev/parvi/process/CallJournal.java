@@ -17,13 +17,18 @@ import org.jspecify.annotations.Nullable;
  * The calls of the earlier turns of a process, and those that the current turn adds. A replay finds a call by what it asks for, not by its place, so
  * a release may reorder calls. Not thread-safe.
  */
-final class Journal {
+final class CallJournal {
     private final List<ProcessCall> earlier;
     private final Map<Identity, Queue<Integer>> places = new HashMap<>();
     private final BitSet unrepeated = new BitSet();
+
+    /** The calls of the function that are not repeated yet, also the optional ones. */
+    private final BitSet outstanding = new BitSet();
+
     private final ProcessTurn.Builder turn;
 
     private int addedBytes;
+    private int lastRepeated;
 
     private record Identity(ProcessCall.Kind kind, String name, ByteString digest, boolean compensates) {
         Identity(ProcessCall call) {
@@ -31,7 +36,7 @@ final class Journal {
         }
     }
 
-    Journal(ProcessState state) {
+    CallJournal(ProcessState state) {
         this.earlier = new ArrayList<>(state.getCallsList());
         if (state.hasWait() && !isUnfinished(state.getWait().getCall()))
             earlier.add(state.getWait().getCall());
@@ -41,7 +46,9 @@ final class Journal {
             places.computeIfAbsent(new Identity(call), first -> new ArrayDeque<>(1))
                     .add(place);
             // A release may remove a marker.
-            unrepeated.set(place, call.getKind() != ProcessCall.Kind.MARKER);
+            var isMarker = call.getKind() == ProcessCall.Kind.MARKER;
+            unrepeated.set(place, !isMarker && !call.getOptional());
+            outstanding.set(place, !isMarker && !call.getCompensates());
         }
     }
 
@@ -52,15 +59,23 @@ final class Journal {
         var place = same == null ? null : same.poll();
         if (place == null) return null;
         unrepeated.clear(place);
-        var call = earlier.get(place);
-        if (isUnfinished(call)) turn.addDropped(place);
-        return call;
+        outstanding.clear(place);
+        lastRepeated = place;
+        return earlier.get(place);
+    }
+
+    /** Removes the call that {@link #repeat} has returned last, because a new attempt takes its place. */
+    void dropLastRepeated() {
+        turn.addDropped(lastRepeated);
+    }
+
+    boolean hasOutstanding() {
+        return !outstanding.isEmpty();
     }
 
     /** The next attempt of such a step replaces it, so attempts do not count towards the limit of calls. */
     static boolean isUnfinished(ProcessCall call) {
-        return call.getKind() == ProcessCall.Kind.STEP
-                && call.getOutcomeCase() == ProcessCall.OutcomeCase.OUTCOME_NOT_SET;
+        return call.getKind() == ProcessCall.Kind.STEP && !Calls.hasOutcome(call);
     }
 
     /** Returns the first earlier call that the replay has not made yet, or null. */
@@ -69,10 +84,9 @@ final class Journal {
         return unrepeated.isEmpty() ? null : earlier.get(unrepeated.nextSetBit(0));
     }
 
-    /** Gives up the earlier calls that this turn has not made, after an operator has forced it. */
-    void dropUnrepeated() {
-        unrepeated.stream().forEach(turn::addDropped);
-        unrepeated.clear();
+    /** After an operator has forced a turn, the function need not make the earlier calls that it has left out. It may still make them later. */
+    void excuseUnrepeated() {
+        unrepeated.stream().forEach(turn::addExcused);
     }
 
     void add(ProcessCall call) {

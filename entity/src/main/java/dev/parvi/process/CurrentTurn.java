@@ -14,11 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Decides for each call of a turn whether it is replayed, takes effect, or stops the function. A stop is an {@link Error}, and is thrown again at each
  * later call, so code that catches it can do nothing. Only {@link #fail} and {@link #requireRunning} are thread-safe.
  */
-final class Turn {
-    /** The function has these limits, and its compensations have them again. */
+final class CurrentTurn {
+
     private static final int CALLS_MAX = 10_000;
 
     private static final int BYTES_MAX = 1 << 20;
+
+    /** Compensations have larger limits, because they must be able to undo all that the function has done. */
+    private static final int FOR_COMPENSATIONS = 3;
 
     /** A turn ends after this much, because its calls are the request of one command. */
     private static final int ADDED_BYTES_USUAL = 64 << 10;
@@ -26,13 +29,14 @@ final class Turn {
     private static final int ADDED_BYTES_MAX = 512 << 10;
 
     private final ProcessHost host;
-    private final Journal journal;
+    private final CallJournal journal;
     private final boolean isCancelled;
 
     /** Whether the process still waits, so that the turn only shows whether the code arrives there. */
     private final boolean onlyReplays;
 
     private boolean compensates;
+    private boolean isDifferent;
     private int calls;
     private int bytes;
     private Instant now;
@@ -48,9 +52,9 @@ final class Turn {
         }
     }
 
-    Turn(ProcessState state, ProcessHost host) {
+    CurrentTurn(ProcessState state, ProcessHost host) {
         this.host = host;
-        this.journal = new Journal(state);
+        this.journal = new CallJournal(state);
         this.isCancelled = state.getCancelRequested();
         this.onlyReplays = state.hasWait();
         this.now = Calls.instant(state.getStartedAt());
@@ -95,10 +99,15 @@ final class Turn {
     @Nullable
     ProcessCall repeat(ProcessCall.Builder asked) {
         requireRunning();
-        var call = journal.repeat(asked.setCompensates(compensates).build());
-        if (call != null && !Journal.isUnfinished(call)) pass(call);
+        var call = journal.repeat(own(asked).build());
+        if (call != null && !CallJournal.isUnfinished(call)) pass(call);
         if (onlyReplays && !isReplaying()) throw end();
         return call;
+    }
+
+    /** Marks a call of a compensation, so that a replay does not take it for one of the function. */
+    ProcessCall.Builder own(ProcessCall.Builder call) {
+        return call.setCompensates(compensates);
     }
 
     private void pass(ProcessCall call) {
@@ -113,14 +122,18 @@ final class Turn {
         return journal.firstUnrepeated() != null;
     }
 
-    /** Throws unless a call that no earlier turn has made may take effect. Nothing interrupts the wait for a process that was started. */
-    void begin(ProcessCall.Builder call) {
+    /**
+     * Throws unless a call that no earlier turn has made may take effect. Nothing interrupts the wait for a process that was started. Changed code
+     * first gets to the calls that earlier code has made, unless it would have to wait for that, so that it registers their compensations.
+     */
+    void begin(ProcessCall.Builder call, boolean followsWait) {
         if (call.getKind() != ProcessCall.Kind.PROCESS) {
-            if (isCancelled && !compensates) throw stop(true, null);
-            if (calls >= CALLS_MAX || bytes >= BYTES_MAX)
+            if (isCancelled && !compensates && (followsWait || !journal.hasOutstanding())) throw stop(true, null);
+            var factor = compensates ? FOR_COMPENSATIONS : 1;
+            if (calls >= factor * CALLS_MAX || bytes >= factor * BYTES_MAX)
                 throw Rejection.of(
                         Rejection.Code.RESOURCE_EXHAUSTED,
-                        "a process may have 10,000 calls with 1 MiB of replies; use forEach, or start further processes");
+                        "a process may have 10,000 calls, and 1 MiB with their replies; use forEach, or start further processes");
         }
         requireRepeated(Calls.describe(call.build()), false);
         host.onProgress();
@@ -133,14 +146,28 @@ final class Turn {
         var detail = Calls.describe(missing).equals(what)
                 ? " with another request"
                 : " instead of " + Calls.describe(missing);
-        throw fail(host.differs("the process has " + what + detail));
+        throw differ("the process has " + what + detail);
+    }
+
+    Stop differ(String how) {
+        isDifferent = true;
+        return fail(host.differs(how));
+    }
+
+    /** Returns whether the function has stopped because of a bug, which a cancellation ends. */
+    boolean hasFailed(Stop stopped) {
+        return stopped.getCause() != null && !isDifferent;
+    }
+
+    void dropLastRepeated() {
+        journal.dropLastRepeated();
     }
 
     /** Records a call that has taken effect. */
     ProcessCall add(ProcessCall.Builder ended) {
         var call = ended.setTimeMillis(host.time().toEpochMilli()).build();
         journal.add(call);
-        if (!Journal.isUnfinished(call)) pass(call);
+        if (!CallJournal.isUnfinished(call)) pass(call);
         return call;
     }
 
@@ -159,7 +186,7 @@ final class Turn {
     ProcessCall repeatOrAwait(ProcessCall.Builder call, ProcessWait.Builder wait) {
         var over = repeat(call);
         if (over != null) return over;
-        begin(call);
+        begin(call, true);
         throw await(wait.setCall(call));
     }
 
@@ -183,15 +210,17 @@ final class Turn {
         if (journal.addedBytes() > ADDED_BYTES_MAX)
             throw new IllegalStateException(
                     "a call of the process, or a group of all(...), has more than 448 KiB of replies");
-        journal.dropUnrepeated();
+        journal.excuseUnrepeated();
         return journal.turn().build();
     }
 
     /** Returns the request that stores the last turn. */
     ProcessTurn toEnd(ProcessEnded.Builder end) {
         requireRepeated("its end", false);
+        if (end.getResult().getSerializedSize() > ADDED_BYTES_MAX - ADDED_BYTES_USUAL)
+            throw new IllegalStateException("the result of the process has more than 448 KiB");
         var turn = journal.turn();
-        turn.getCallsList().forEach(call -> end.addCalls(Journal.withoutData(call)));
+        turn.getCallsList().forEach(call -> end.addCalls(CallJournal.withoutData(call)));
         return turn.clearCalls().setEnd(end).build();
     }
 }
