@@ -35,6 +35,7 @@ final class CurrentTurn {
     /** Whether the process still waits, so that the turn only shows whether the code arrives there. */
     private final boolean onlyReplays;
 
+    private final boolean wasForced;
     private boolean compensates;
     private boolean isDifferent;
     private int calls;
@@ -57,6 +58,7 @@ final class CurrentTurn {
         this.journal = new CallJournal(state);
         this.isCancelled = state.getCancelRequested();
         this.onlyReplays = state.hasWait();
+        this.wasForced = state.getWasForced() || host.isForced();
         this.now = Calls.instant(state.getStartedAt());
     }
 
@@ -89,6 +91,10 @@ final class CurrentTurn {
         } catch (RuntimeException failure) {
             throw fail(failure);
         }
+    }
+
+    boolean wasForced() {
+        return wasForced;
     }
 
     Instant now() {
@@ -211,7 +217,7 @@ final class CurrentTurn {
             throw new IllegalStateException(
                     "a call of the process, or a group of all(...), has more than 448 KiB of replies");
         journal.excuseUnrepeated();
-        return journal.turn().build();
+        return journal.turn().setForced(host.isForced()).build();
     }
 
     /** Returns the request that stores the last turn. */

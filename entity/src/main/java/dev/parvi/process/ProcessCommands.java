@@ -79,8 +79,11 @@ final class ProcessCommands {
     }
 
     /** The events of the receiver are named by the id of the process, so they get the same keys if a restore loses it and it is started again. */
-    private static String causeOf(EntityCommand command, String prefix, Map<String, Integer> counts) {
-        return command.method().isQuery() ? "" : prefix + "/" + counts.merge(command.entity(), 1, Integer::sum) + "/";
+    private String causeOf(EntityCommand command, String prefix, Map<String, Integer> counts) {
+        // After a force, the number may be that of a command of the earlier code.
+        return command.method().isQuery() || turn.wasForced()
+                ? ""
+                : prefix + "/" + counts.merge(command.entity(), 1, Integer::sum) + "/";
     }
 
     private void send(List<Asked> all) {

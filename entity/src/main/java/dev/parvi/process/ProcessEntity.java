@@ -141,7 +141,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
         if (state.getStatus() != Status.RUNNING || state.hasWait() || state.getTurn() != turn.getNumber())
             return done(List.of());
         var events = new ArrayList<ProcessEvent>();
-        if (turn.getCallsCount() + turn.getExcusedCount() > 0 || turn.getDroppedCount() > 0)
+        if (turn.getCallsCount() > 0 || turn.getForced())
             events.add(event().setAdvanced(turn.toBuilder().clearNext()).build());
         if (!turn.hasEnd()) {
             events.add(turn.hasWait() ? begin(state, turn.getWait(), now) : resumed());

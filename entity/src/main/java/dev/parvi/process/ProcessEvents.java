@@ -38,7 +38,9 @@ final class ProcessEvents {
         for (int place : turn.getExcusedList())
             state.setCalls(place, state.getCalls(place).toBuilder().setOptional(true));
         turn.getDroppedList().stream().sorted(Comparator.reverseOrder()).forEach(state::removeCalls);
-        state.addAllCalls(turn.getCallsList()).clearProgress();
+        state.addAllCalls(turn.getCallsList())
+                .setWasForced(state.getWasForced() || turn.getForced())
+                .clearProgress();
     }
 
     private static void resume(ProcessState.Builder state, ProcessCall call) {

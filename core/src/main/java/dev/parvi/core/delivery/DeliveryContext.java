@@ -430,9 +430,10 @@ public final class DeliveryContext implements ProcessHost {
         var isOwn = !own.isEmpty() && !own.startsWith(EntityCommand.GENERATED_KEY_PREFIX);
         // A chosen key is its own cause: any of the events that share it may be the first.
         var hasCause = EventKeys.isNamed(stored) && !place.isEmpty();
+        var isNamedByProcess = consumer.type().isProcess() && command.causeKey().startsWith(stored.log() + "/");
         return command.withKey(isOwn ? command.idempotencyKey() : derived, false)
                 .withOrigin(origin)
-                .withCauseKey(isOwn ? "" : hasCause && command.causeKey().isEmpty() ? key + place : command.causeKey());
+                .withCauseKey(isOwn ? "" : isNamedByProcess ? command.causeKey() : hasCause ? key + place : "");
     }
 
     /** @param number such as "/0/", counted among the commands for the same entity */

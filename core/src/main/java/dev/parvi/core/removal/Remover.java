@@ -170,23 +170,23 @@ final class Remover {
                                         if (StepLog.placeOf(entry) < removal.place()) throw removal.interrupted();
                                         return true;
                                     })
-                                    .thenCompose(read -> removal.isForced()
-                                            ? fence(
-                                                    removal,
-                                                    log,
-                                                    head,
-                                                    head == 0 || head.equals(job.onlyFences.get(log)))
-                                            : Futures.done()));
+                                    .thenCompose(read ->
+                                            removal.isForced() || head > 0 ? fence(job, log, head) : Futures.done()));
                 }));
     }
 
-    /** A forced purge does not wait for the deliveries of the events that it removes, so they could still store steps. */
-    private CompletableFuture<Void> fence(Removal removal, String log, long head, boolean followsOnlyFences) {
+    /** A worker that was replaced, or for which a forced purge has not waited, may still deliver a removed event, and could store steps for it. */
+    private CompletableFuture<Void> fence(RemovalJob job, String log, long head) {
+        var removal = job.removal;
+        var followsOnlyFences = job.onlyFences.getOrDefault(log, 0L) == head;
+        var isAlone = !followsOnlyFences
+                && job.plans.stream().anyMatch(plan -> plan.log().log().equals(log) && plan.last() == head);
         return LogPages.first(store, removal.entity(), removal.place(), Long.MAX_VALUE)
                 .thenCompose(first -> store.append(
                         log, head, List.of(StepLog.fenceBefore(first.orElseThrow(), followsOnlyFences ? head + 1 : 0))))
-                .thenAccept(isStored -> {
+                .thenCompose(isStored -> {
                     if (!isStored) throw removal.interrupted();
+                    return isAlone ? store.erase(log, head + 1) : Futures.done();
                 });
     }
 

@@ -262,6 +262,20 @@ class PurgeTest {
     }
 
     @Test
+    void a_step_of_a_replaced_worker_is_refused_after_a_purge() {
+        var log = ".steps/steps/ledger/s";
+        node.reactions.put("s/1", context -> send(context, "a", "Add", 70));
+        var steps = node.add("s", 1).start().pass(1).store.read(log, 1, 1, 1).join();
+        node.startPurger().ask(deletion("s", ""));
+
+        assertThat(node.pass(20)
+                        .store
+                        .append(log, 1, List.of(steps.get(0).event()))
+                        .join())
+                .isFalse();
+    }
+
+    @Test
     void a_step_that_reaches_the_store_after_a_forced_purge_is_refused() {
         var late = new ArrayList<Object[]>();
         node.faults.put(
