@@ -628,6 +628,10 @@ tests:
         values: '1x60'
       - series: 'parvi_consumer_held{consumer="mails",slices="0-15",instance="a"}'
         values: '0x60'
+      - series: 'parvi_processes_step_failures_total{consumer="wire-process",instance="a"}'
+        values: '0 2x59'
+      - series: 'parvi_processes_age_seconds{type="wire",instance="a"}'
+        values: '86400+60x60'
       - series: 'parvi_consumer_timer_lateness_seconds_bucket{consumer="mails",instance="a",le="0.1"}'
         values: '0+100x60'
       - series: 'parvi_consumer_timer_lateness_seconds_bucket{consumer="mails",instance="a",le="+Inf"}'
@@ -693,6 +697,10 @@ tests:
       - alertname: ParviConsumerBehind
         eval_time: 50m
       - alertname: ParviConsumerFails
+        eval_time: 50m
+      - alertname: ParviProcessStepFails
+        eval_time: 50m
+      - alertname: ParviProcessDoesNotEnd
         eval_time: 50m
       - alertname: ParviConsumerStopped
         eval_time: 50m

@@ -131,7 +131,7 @@ final class ClientsIT {
                     "BOB",
                     Caller.of("bob").token());
 
-            Assertions.assertThat(run(clients(), environment, "npm", "test")).contains("pass 13", "fail 0");
+            Assertions.assertThat(run(clients(), environment, "npm", "test")).contains("pass 14", "fail 0");
         }
     }
 

@@ -18,8 +18,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -236,8 +238,8 @@ class ReleasedDataIT {
         var differences = new ArrayList<String>();
         for (var row : JSON.readTree(folder.resolve("expected.json").toFile())) {
             if (!isChosen.test(row)) continue;
-            if (isRestored && row.at("/ask/1").asText().contains("?prefix=")) {
-                var listed = listedById(node, row.at("/ask/1").asText());
+            if (row.at("/ask/1").asText().contains("?prefix=")) {
+                var listed = listed(node, row.at("/ask/1").asText());
                 if (!isKept(row.at("/body/entities"), listed)) differences.add(row + "\nis now " + listed);
                 continue;
             }
@@ -249,9 +251,12 @@ class ReleasedDataIT {
         return differences;
     }
 
-    /** The answers of copies are those of SQLite. The pages and the order of a list without an index depend on the store. */
-    private static JsonNode listedById(TestNode node, String path) throws IOException {
-        var byId = new TreeMap<String, JsonNode>();
+    /**
+     * Reads all pages of a list without an index, because what else is stored decides where a page of Cassandra ends. The answers of copies
+     * have the order of SQLite.
+     */
+    private JsonNode listed(TestNode node, String path) throws IOException {
+        Map<String, JsonNode> byId = isRestored ? new TreeMap<>() : new LinkedHashMap<>();
         var cursor = "";
         do {
             var url = node.url()

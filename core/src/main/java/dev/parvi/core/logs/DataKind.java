@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The catalogue of everything that a store contains. Each kind says whose data it holds, and what a copy, a restore and each removal do with it.
- * Copies and removals ask this type, and have no lists of their own. The names are stored, so they must never change.
+ * A row is all that a new log needs if copies take its entries; other ways of copying it need code. The names are stored, so they must never change.
  */
 public enum DataKind {
     // spotless:off

@@ -38,7 +38,7 @@ public final class Purger implements WorkerLoop {
     /** A position lists the purges, and stores limit its size. */
     private static final int WAITING_MAX = 10_000;
 
-    /** Backups of earlier releases claim nothing, and rely on this time to have read the data. */
+    /** Lets consumers receive the event, and backups of earlier releases, which claim nothing, read the data. */
     private static final Duration DELAY = DeliveryStore.FEED_DELAY_MAX;
 
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);

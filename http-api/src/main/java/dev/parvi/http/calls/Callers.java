@@ -137,16 +137,6 @@ public final class Callers {
         return guarded.takeWithin(Duration.ofSeconds(Math.min(seconds, STREAM_SECONDS_MAX)));
     }
 
-    /**
-     * Refuses a request that the rule does not permit.
-     *
-     * @param id the id of the entity, or empty if the request is not about one
-     * @param message the request message, or null if there is none
-     */
-    void requireAccess(AccessRule rule, String id, @Nullable Message message, PendingAnswer answer) {
-        if (settings.isClosed() && !rule.permits(answer.caller(), id, message)) throw denial();
-    }
-
     public void requirePrincipal(PendingAnswer answer) {
         if (settings.isClosed() && !answer.caller().isSignedIn()) throw unauthenticated();
     }
