@@ -13,7 +13,7 @@
   <artifactId>parvi-samples-spring</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <name>Parvi: samples/spring</name>
-  <description>An application of Spring Boot with an entity, a controller and a read model.</description>
+  <description>A ticket shop with Spring Boot and Spring Security.</description>
 
   <properties>
     <java.version>17</java.version>
@@ -30,6 +30,7 @@
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-spring-boot-starter</artifactId><version>${parvi.version}</version></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-security-oauth2-resource-server</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jdbc</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><scope>runtime</scope></dependency>

@@ -1,3 +1,7 @@
+# Set these for your surroundings:
+#   shop.payments                                          the URL of the payment provider
+#   spring.security.oauth2.resourceserver.jwt.issuer-uri   the issuer of the users' tokens
+
 parvi:
   node:
     name: shop
@@ -15,3 +19,5 @@ management:
   endpoint.health:
     probes.enabled: true
     show-components: always
+    show-details: when-authorized
+    roles: SCOPE_office

@@ -8,6 +8,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.StillRunning;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.schema.ProcessService;
@@ -53,10 +54,11 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
                                 ? resultOf(command, reply)
                                 : until(command, reply, each -> condition.test(each.reply())))
                 .thenCompose(outcome -> outcome.map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> CompletableFuture.failedFuture(new TimeoutException(
+                        .orElseGet(() -> CompletableFuture.failedFuture(
                                 isRun
-                                        ? command.entity() + " still runs; send Run again to wait for its result"
-                                        : "no reply of " + command.entity() + " has met the condition in time"))));
+                                        ? new StillRunning(command.entity())
+                                        : new TimeoutException("no reply of " + command.entity()
+                                                + " has met the condition in time"))));
     }
 
     /** Completes with the outcome of a process that was started, or with none if it still runs at the deadline of that command. */

@@ -31,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 class RetentionScenario {
     private static final int POCKETS = 4;
 
+    /** Removals wait for the consumer. On a slow machine, it falls ever further behind a load that does not wait for it. */
+    private static final int BACKLOG_MAX = 100;
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder = Path.of("");
 
@@ -105,9 +108,14 @@ class RetentionScenario {
                     .isTrue();
             // A retry may be recognised or refused, but the totals show if it is executed.
             add(cluster, pocket, key);
-            Thread.sleep(50);
+            do Thread.sleep(50);
+            while (isLoaded && total(cluster, Pockets.SUM) + BACKLOG_MAX < acknowledged());
         }
         return unknown;
+    }
+
+    private int acknowledged() {
+        return IntStream.range(0, POCKETS).map(added::get).sum();
     }
 
     private int requireTotals(TestCluster cluster, int unknown) {

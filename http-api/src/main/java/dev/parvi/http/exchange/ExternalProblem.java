@@ -3,6 +3,7 @@ package dev.parvi.http.exchange;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.StillRunning;
 import dev.parvi.http.json.UnreadableMessage;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,8 @@ public record ExternalProblem(
         if (failure instanceof NotServing outcome) return of(HttpProblem.of(ProblemKind.NOT_SERVING, outcome.reason()));
         if (failure instanceof OutcomeUnknown outcome)
             return of(HttpProblem.of(ProblemKind.OUTCOME_UNKNOWN, outcome.reason()));
+        if (failure instanceof StillRunning process)
+            return of(HttpProblem.of(ProblemKind.STILL_RUNNING, String.valueOf(process.getMessage())));
         if (failure instanceof UnreadableMessage body)
             return of(HttpProblem.ofField(ProblemKind.INVALID_BODY, body.path(), body.message()));
         return Optional.empty();

@@ -2,16 +2,13 @@ package dev.parvi.spring;
 
 import com.google.protobuf.Message;
 import dev.parvi.entity.CommandOutcome;
-import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.NotServing;
 import dev.parvi.node.Health;
 import dev.parvi.node.NodeException;
 import dev.parvi.node.ParviNode;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +16,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -53,8 +49,8 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
     public void start() {
         var environment = EnvironmentSettings.of(context.getEnvironment());
         var builder = ParviNode.builder().settings(environment.values()).environment(environment.unknownVariables());
-        for (var entity : beans(Entity.class).values()) builder.entity(ProxiedBeans.withoutAspects(entity));
-        for (var consumer : beans(EventConsumer.class).values()) builder.consumer(ProxiedBeans.withAspects(consumer));
+        ProxiedBeans.entities(context).forEach(builder::entity);
+        ProxiedBeans.consumers(context).forEach(builder::consumer);
         handlers().forEach(builder::handler);
         starting = new CompletableFuture<>();
         try {
@@ -71,15 +67,8 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
     private Map<String, ?> handlers() {
         var loader = context.getClassLoader();
         return ClassUtils.isPresent(RECORD_HANDLER, loader)
-                ? beans(ClassUtils.resolveClassName(RECORD_HANDLER, loader))
+                ? ProxiedBeans.of(context, ClassUtils.resolveClassName(RECORD_HANDLER, loader))
                 : Map.of();
-    }
-
-    /** A bean with a scope, such as {@code @RefreshScope}, exists as a proxy and as its target. */
-    private <T> Map<String, T> beans(Class<T> type) {
-        var beans = new LinkedHashMap<>(context.getBeansOfType(type));
-        beans.keySet().removeIf(ScopedProxyUtils::isScopedTarget);
-        return beans;
     }
 
     private void onStarted(ParviNode started) {

@@ -3,6 +3,7 @@ package dev.parvi.spring;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.StillRunning;
 import dev.parvi.http.exchange.ExternalProblem;
 import dev.parvi.http.json.UnreadableMessage;
 import java.net.URI;
@@ -34,6 +35,11 @@ final class ProblemAdvice {
     }
 
     @ExceptionHandler
+    ResponseEntity<ProblemDetail> stillRunning(StillRunning process) {
+        return ResponseEntity.of(detail(process)).build();
+    }
+
+    @ExceptionHandler
     ResponseEntity<ProblemDetail> notServing(NotServing outcome) {
         return ResponseEntity.of(detail(outcome))
                 .header(HttpHeaders.RETRY_AFTER, "1")
@@ -49,7 +55,7 @@ final class ProblemAdvice {
         return ResponseEntity.of(detail).build();
     }
 
-    private static ProblemDetail detail(RuntimeException failure) {
+    private static ProblemDetail detail(Exception failure) {
         var problem = ExternalProblem.of(failure).orElseThrow();
         var detail = ProblemDetail.forStatus(problem.status());
         detail.setType(URI.create(problem.type()));

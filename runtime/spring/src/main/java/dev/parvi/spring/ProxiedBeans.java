@@ -5,16 +5,20 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
@@ -35,8 +39,27 @@ final class ProxiedBeans implements MergedBeanDefinitionPostProcessor {
             beans.getBeanDefinition(name).setAttribute(AutoProxyUtils.PRESERVE_TARGET_CLASS_ATTRIBUTE, true);
     }
 
+    /** A bean with a scope, such as {@code @RefreshScope}, exists as a proxy and as its target. */
+    static <T> Map<String, T> of(ApplicationContext context, Class<T> type) {
+        var beans = new LinkedHashMap<>(context.getBeansOfType(type));
+        beans.keySet().removeIf(ScopedProxyUtils::isScopedTarget);
+        return beans;
+    }
+
+    static List<Entity<?, ?>> entities(ApplicationContext context) {
+        return of(context, Entity.class).values().stream()
+                .<Entity<?, ?>>map(ProxiedBeans::withoutAspects)
+                .toList();
+    }
+
+    static List<EventConsumer<?>> consumers(ApplicationContext context) {
+        return of(context, EventConsumer.class).values().stream()
+                .<EventConsumer<?>>map(ProxiedBeans::withAspects)
+                .toList();
+    }
+
     /** Returns the entity itself. Snapshots have a fingerprint of its class, which a proxy would hide. */
-    static Entity<?, ?> withoutAspects(Entity<?, ?> entity) {
+    private static Entity<?, ?> withoutAspects(Entity<?, ?> entity) {
         return AopProxyUtils.getSingletonTarget(entity) instanceof Entity<?, ?> target ? target : entity;
     }
 
@@ -44,7 +67,7 @@ final class ProxiedBeans implements MergedBeanDefinitionPostProcessor {
      * Makes aspects such as {@code @Transactional} apply to the methods for events. The generated {@code accept} calls these methods. It is
      * final, but its bridge method is not, so a proxy would pass the call to its target, whose calls to itself no aspect sees.
      */
-    static EventConsumer<?> withAspects(EventConsumer<?> consumer) {
+    private static EventConsumer<?> withAspects(EventConsumer<?> consumer) {
         if (!(consumer instanceof Advised proxy)) return consumer;
         ReflectionUtils.doWithMethods(AopProxyUtils.ultimateTargetClass(consumer), ProxiedBeans::refuseAsync);
         MethodInterceptor stayInProxy =

@@ -2,6 +2,7 @@ package dev.parvi.runtime.code;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Finds the jars with the entities that a node runs. {@link UserCode} creates their classes. */
 public final class EntityCatalog {
@@ -18,8 +19,10 @@ public final class EntityCatalog {
         return hasNone && !samples.isEmpty() ? loader(List.of(Path.of(samples))) : loader;
     }
 
-    /** Returns a class loader for the jars in these folders, or for these jars, and for the libraries in {@code lib} beside them. */
+    /** Returns a class loader for the jars in these folders, or for these jars, and for the libraries in {@code lib} beside them. A single jar may be one of Spring Boot. */
     public static ClassLoader loader(List<Path> folders) {
-        return EntityClassLoader.of(folders);
+        var jars = EntityJars.jars(folders);
+        return (jars.size() == 1 ? BootJar.of(jars.get(0)) : Optional.<ClassLoader>empty())
+                .orElseGet(() -> EntityClassLoader.of(folders));
     }
 }

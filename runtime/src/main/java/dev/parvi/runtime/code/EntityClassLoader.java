@@ -162,7 +162,7 @@ public class EntityClassLoader extends URLClassLoader {
     }
 
     /** JDBC searches for drivers once in a process, in the class loader of its first caller. A driver registers itself when it is created. */
-    private void registerDrivers() {
+    final void registerDrivers() {
         if (findResource(SERVICES + Driver.class.getName()) == null) return;
         try {
             ServiceLoader.load(Driver.class, this).stream()

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,10 +65,16 @@ public final class EntityJars implements AutoCloseable {
         }
     }
 
-    /** Returns these jars or the jars in these folders, followed by the libraries in the folder {@code lib} beside them. */
+    /** Returns these jars, or the jars in these folders. */
+    static List<Path> jars(List<Path> folders) {
+        return folders.stream()
+                .flatMap(folder -> Files.isRegularFile(folder) ? Stream.of(folder) : jarsIn(folder).stream())
+                .toList();
+    }
+
+    /** Returns the {@link #jars}, followed by the libraries in the folder {@code lib} beside them. */
     static List<Path> classPath(List<Path> folders) {
-        var all = new LinkedHashSet<Path>();
-        for (var folder : folders) all.addAll(Files.isRegularFile(folder) ? List.of(folder) : jarsIn(folder));
+        var all = new LinkedHashSet<>(jars(folders));
         for (var folder : folders)
             all.addAll(librariesOf(Files.isRegularFile(folder) ? folder.resolveSibling("") : folder));
         return List.copyOf(all);

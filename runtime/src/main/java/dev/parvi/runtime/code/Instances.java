@@ -106,7 +106,7 @@ final class Instances implements AutoCloseable {
         return text.lines().findFirst().orElse("");
     }
 
-    private static Throwable root(Throwable failure) {
+    static Throwable root(Throwable failure) {
         var cause = failure;
         while (cause.getCause() != null) cause = cause.getCause();
         return cause;

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class UserCode implements AutoCloseable {
     private final Map<String, Object> handlers = new HashMap<>();
     private final Map<String, EventConsumer<?>> created = new HashMap<>();
     private final List<Instances> later = new ArrayList<>();
+    private @Nullable Application application;
 
     private UserCode(LayeredSettings layers) {
         this.layers = layers;
@@ -70,6 +72,7 @@ public final class UserCode implements AutoCloseable {
 
     /** Creates the classes that the jars of this class loader list, for a node. */
     public static UserCode load(LayeredSettings layers, ClassLoader loader) {
+        if (loader instanceof BootJar jar) throw jar.notForANode();
         return load(layers, ListedClasses.of(loader), List.of());
     }
 
@@ -93,6 +96,7 @@ public final class UserCode implements AutoCloseable {
      */
     public static UserCode forReading(LayeredSettings layers, ClassLoader loader) {
         return filled(layers, code -> {
+            if (code.addBeans(loader, false)) return;
             code.addEntities(ListedClasses.of(loader), List.of());
             code.instances.requireCreated();
         });
@@ -101,6 +105,7 @@ public final class UserCode implements AutoCloseable {
     /** Like {@link #forReading}, with the consumers. Those that take settings provide only their names and types. */
     public static UserCode withConsumerNames(LayeredSettings layers, ClassLoader loader) {
         return filled(layers, code -> {
+            if (code.addBeans(loader, true)) return;
             var listed = ListedClasses.of(loader);
             code.addEntities(listed, List.of());
             code.addConsumers(listed, List.of(), false);
@@ -138,6 +143,16 @@ public final class UserCode implements AutoCloseable {
             code.close();
             throw failure;
         }
+    }
+
+    /** Returns false unless the class loader is that of an application which creates its own instances. */
+    private boolean addBeans(ClassLoader loader, boolean withConsumers) {
+        return loader instanceof BootJar jar
+                && jar.read(beans -> {
+                    application = beans;
+                    beans.entities().forEach(this::add);
+                    if (withConsumers) beans.consumers().forEach(this::add);
+                });
     }
 
     private void addAll(ListedClasses listed, List<Object> given) {
@@ -362,6 +377,7 @@ public final class UserCode implements AutoCloseable {
 
     @Override
     public void close() {
+        if (application != null) application.close();
         later.forEach(Instances::close);
         instances.close();
     }

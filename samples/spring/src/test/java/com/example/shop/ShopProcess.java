@@ -21,20 +21,24 @@ import java.util.regex.Pattern;
 /** The packaged application in a process of its own, on a free port. */
 final class ShopProcess implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Pattern MANAGEMENT = Pattern.compile("\"management\":\"([^\"]+)");
     private static final Pattern PORT = Pattern.compile("Tomcat started on port (\\d+)");
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final Process process;
     private final Path log;
+    private final Tokens tokens;
     private String url = "";
 
-    private ShopProcess(Process process, Path log) {
+    private ShopProcess(Process process, Path log, Tokens tokens) {
         this.process = process;
         this.log = log;
+        this.tokens = tokens;
     }
 
     /** Returns when the web server accepts requests. */
-    static ShopProcess start(Path folder) throws IOException {
+    static ShopProcess start(Path jar, Path folder, Provider provider, Tokens tokens) throws Exception {
+        var key = Files.writeString(folder.resolve("key.pem"), tokens.publicKey());
         var log = Files.createTempFile(folder, "shop", ".log");
         var builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -42,14 +46,17 @@ final class ShopProcess implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-Djava.io.tmpdir=" + folder,
                 "-jar",
-                Path.of("target", "shop.jar").toAbsolutePath().toString(),
+                jar.toString(),
+                "--shop.payments=" + provider.url(),
+                "--spring.security.oauth2.resourceserver.jwt.public-key-location=" + key.toUri(),
+                "--parvi.node.management.port=0",
                 "--server.address=127.0.0.1",
                 "--server.port=0",
                 "--parvi.metrics.interval=1s");
         builder.environment().put("PARVI_NODE_OVERLAY", "test");
         builder.environment().put("PARVI_JAVA_OPTS", "-Xmx1g");
         builder.directory(folder.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
-        var shop = new ShopProcess(builder.start(), log);
+        var shop = new ShopProcess(builder.start(), log, tokens);
         try {
             shop.awaitPort();
             return shop;
@@ -73,39 +80,52 @@ final class ShopProcess implements AutoCloseable {
         return Files.readString(log);
     }
 
-    HttpResponse<String> get(String path) throws IOException, InterruptedException {
-        return send(HttpRequest.newBuilder(URI.create(url + path)));
+    HttpResponse<String> get(String user, String path) {
+        return send(user, "GET", path, "").join();
     }
 
-    HttpResponse<String> post(String path, String key, String body) throws IOException, InterruptedException {
-        return send(keyed(path, key).POST(BodyPublishers.ofString(body)));
+    /** All requests have the same key. The user is empty for one without a token. */
+    CompletableFuture<HttpResponse<String>> send(String user, String method, String path, String body) {
+        return http.sendAsync(
+                request(user, path)
+                        .method(method, BodyPublishers.ofString(body))
+                        .build(),
+                BodyHandlers.ofString());
+    }
+
+    /** Does what {@code parvi consumers NAME --reset first} does. */
+    void reset(String consumer) throws IOException, InterruptedException {
+        var details = get("organizer", "/actuator/health/parvi").body();
+        var management =
+                MANAGEMENT.matcher(details).results().findFirst().orElseThrow().group(1);
+        var request = HttpRequest.newBuilder(URI.create(management + "/consumers/reset/" + consumer))
+                .timeout(LIMIT);
+        var response = http.send(request.POST(BodyPublishers.ofString("first")).build(), BodyHandlers.ofString());
+        if (response.statusCode() >= 300) throw new IllegalStateException(response.body());
     }
 
     /** Returns when the web server has accepted the head of the request. The body is sent after the signal. */
-    CompletableFuture<HttpResponse<String>> begin(String path, String key, String body, CompletableFuture<?> signal) {
+    CompletableFuture<HttpResponse<String>> begin(String user, String path, String body, CompletableFuture<?> signal) {
         var accepted = new CompletableFuture<Void>();
         var content = BodyPublishers.ofString(body);
         Flow.Publisher<ByteBuffer> late = subscriber -> {
             accepted.complete(null);
             signal.thenRun(() -> content.subscribe(subscriber));
         };
-        var request = keyed(path, key)
+        var request = request(user, path)
                 .version(HttpClient.Version.HTTP_1_1)
                 .expectContinue(true)
-                .timeout(LIMIT)
-                .POST(BodyPublishers.fromPublisher(late, content.contentLength()));
+                .PUT(BodyPublishers.fromPublisher(late, content.contentLength()));
         var response = http.sendAsync(request.build(), BodyHandlers.ofString());
         CompletableFuture.anyOf(accepted, response).join();
         return response;
     }
 
-    private HttpRequest.Builder keyed(String path, String key) {
-        return HttpRequest.newBuilder(URI.create(url + path))
-                .headers("Content-Type", "application/json", "Idempotency-Key", key);
-    }
-
-    private HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        return http.send(request.timeout(LIMIT).build(), BodyHandlers.ofString());
+    private HttpRequest.Builder request(String user, String path) {
+        var request = HttpRequest.newBuilder(URI.create(url + path))
+                .timeout(LIMIT)
+                .headers("Content-Type", "application/json", "Idempotency-Key", "k");
+        return user.isEmpty() ? request : request.header("Authorization", "Bearer " + tokens.of(user));
     }
 
     /** Sends SIGTERM, and returns when the web server has begun to stop. */

@@ -1,0 +1,46 @@
+package com.example.shop;
+
+import dev.parvi.entity.StepFailed;
+import java.util.Map;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+import org.springframework.web.client.RestClient;
+
+/** Calls the provider. After any failure but its 402, the step gets another attempt. */
+@Component
+final class HttpPayments implements Payments {
+    private final RestClient provider;
+
+    HttpPayments(@Value("${shop.payments}") String url) {
+        this.provider = RestClient.create(url);
+    }
+
+    @Override
+    public void screen(String key, String buyer) {
+        post("/screenings", key, Map.of("buyer", buyer));
+    }
+
+    @Override
+    public void charge(String key, String purchase, String buyer, long cents) {
+        post("/charges", key, Map.of("purchase", purchase, "buyer", buyer, "cents", cents));
+    }
+
+    @Override
+    public void refund(String purchase) {
+        post("/refunds", "refund/" + purchase, Map.of("purchase", purchase));
+    }
+
+    private void post(String path, String key, Map<String, ?> body) {
+        provider.post()
+                .uri(path)
+                .header("Idempotency-Key", key)
+                .contentType(MediaType.APPLICATION_JSON)
+                .body(body)
+                .retrieve()
+                .onStatus(status -> status.value() == 402, (request, response) -> {
+                    throw new StepFailed("the provider has declined");
+                })
+                .toBodilessEntity();
+    }
+}
