@@ -1,6 +1,7 @@
 # Set these for your surroundings:
 #   shop.payments                                          the URL of the payment provider
 #   spring.security.oauth2.resourceserver.jwt.issuer-uri   the issuer of the users' tokens
+#   spring.security.oauth2.resourceserver.jwt.audiences    this shop; otherwise its tokens for other services are accepted
 
 parvi:
   node:

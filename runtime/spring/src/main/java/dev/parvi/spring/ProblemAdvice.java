@@ -6,6 +6,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.StillRunning;
 import dev.parvi.http.exchange.ExternalProblem;
 import dev.parvi.http.json.UnreadableMessage;
+import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpHeaders;
@@ -13,7 +14,6 @@ import org.springframework.http.ProblemDetail;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
-import org.springframework.web.context.request.WebRequest;
 
 /**
  * Answers with the problems of Parvi's HTTP API. Spring also finds these exceptions among the causes of others, such as {@link
@@ -46,12 +46,12 @@ final class ProblemAdvice {
                 .build();
     }
 
-    /** Without a key from the client, a retry would be another command, and both might take effect. */
+    /** Without a key from the client, a retry would be another command, and both might take effect. A PUT is repeatable by definition. */
     @ExceptionHandler
-    ResponseEntity<ProblemDetail> unknown(OutcomeUnknown outcome, WebRequest request) {
+    ResponseEntity<ProblemDetail> unknown(OutcomeUnknown outcome, HttpServletRequest request) {
         var detail = detail(outcome);
         var key = request.getHeader("Idempotency-Key");
-        detail.setProperty("retryable", key != null && !key.isEmpty());
+        detail.setProperty("retryable", request.getMethod().equals("PUT") || (key != null && !key.isEmpty()));
         return ResponseEntity.of(detail).build();
     }
 

@@ -9,16 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringApplication.AbandonedRunException;
+import org.springframework.boot.SpringApplicationHook;
 import org.springframework.boot.SpringApplicationRunListener;
+import org.springframework.boot.context.ApplicationPidFileWriter;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.annotation.AnnotationAwareOrderComparator;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.util.ReflectionUtils;
 
@@ -26,25 +28,31 @@ import org.springframework.util.ReflectionUtils;
  * The beans of an application that is not started, for commands such as {@code parvi verify}. Not for applications.
  *
  * <p>Like Boot's processing ahead of time, it runs {@code main} until the context is prepared, and reads the definitions of the beans. A bean is
- * created only when it is needed. No node, server, listener, runner or scheduled method starts.
+ * created only when it is needed. No node, server, message listener, runner or scheduled method starts.
  */
 public final class StoppedApplication implements Application {
-    /** The database belongs to the release in use, so nothing may migrate it. They are not arguments, because a main may drop those. */
-    private static final Map<String, Object> NO_MIGRATIONS = Map.of(
-            "spring.flyway.enabled", "false",
-            "spring.liquibase.enabled", "false",
-            "spring.sql.init.mode", "never",
-            "spring.jpa.hibernate.ddl-auto", "none");
+    /** The log is that of the command. The database belongs to the release in use, so nothing may migrate it. */
+    private static final Map<String, String> PROPERTIES = Map.ofEntries(
+            Map.entry("org.springframework.boot.logging.LoggingSystem", "none"),
+            Map.entry("spring.main.banner-mode", "off"),
+            Map.entry("spring.docker.compose.enabled", "false"),
+            Map.entry("spring.flyway.enabled", "false"),
+            Map.entry("spring.liquibase.enabled", "false"),
+            Map.entry("spring.sql.init.mode", "never"),
+            Map.entry("spring.jpa.generate-ddl", "false"),
+            Map.entry("spring.jpa.properties.hibernate.hbm2ddl.auto", "none"),
+            Map.entry("spring.jpa.properties.jakarta.persistence.schema-generation.database.action", "none"),
+            Map.entry("spring.batch.jdbc.initialize-schema", "never"),
+            Map.entry("spring.integration.jdbc.initialize-schema", "never"),
+            Map.entry("spring.quartz.jdbc.initialize-schema", "never"),
+            Map.entry("spring.session.jdbc.initialize-schema", "never"));
 
     private final GenericApplicationContext context;
 
     /** The class loader of the application must be that of the thread. */
     public StoppedApplication(Class<?> mainClass) throws ReflectiveOperationException {
-        // The log is that of the command.
-        System.setProperty("org.springframework.boot.logging.LoggingSystem", "none");
-        System.setProperty("spring.main.banner-mode", "off");
+        PROPERTIES.forEach(System::setProperty);
         context = prepare(mainClass);
-        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("parvi", NO_MIGRATIONS));
         context.refreshForAotProcessing(new RuntimeHints());
         var beans = context.getDefaultListableBeanFactory();
         var names = List.of(beans.getBeanNamesForType(BeanPostProcessor.class, true, false));
@@ -66,9 +74,17 @@ public final class StoppedApplication implements Application {
                 throw new AbandonedRunException(loaded);
             }
         };
+        var isFirst = new AtomicBoolean(true);
+        SpringApplicationHook hook = application -> {
+            // Spring Cloud runs a further application while it prepares the first.
+            if (!isFirst.getAndSet(false)) return null;
+            application.setListeners(application.getListeners().stream()
+                    .filter(listener -> !(listener instanceof ApplicationPidFileWriter))
+                    .toList());
+            return stop;
+        };
         try {
-            SpringApplication.withHook(
-                    application -> stop, () -> ReflectionUtils.invokeMethod(main, null, (Object) new String[0]));
+            SpringApplication.withHook(hook, () -> ReflectionUtils.invokeMethod(main, null, (Object) new String[0]));
         } catch (AbandonedRunException abandoned) {
             return (GenericApplicationContext) Objects.requireNonNull(abandoned.getApplicationContext());
         }

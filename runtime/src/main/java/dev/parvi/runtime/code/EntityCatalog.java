@@ -19,6 +19,12 @@ public final class EntityCatalog {
         return hasNone && !samples.isEmpty() ? loader(List.of(Path.of(samples))) : loader;
     }
 
+    /** Refuses the class loader of an application that runs its own node. */
+    public static ClassLoader forNode(ClassLoader loader) {
+        if (loader instanceof BootJar jar) throw jar.notForANode();
+        return loader;
+    }
+
     /** Returns a class loader for the jars in these folders, or for these jars, and for the libraries in {@code lib} beside them. A single jar may be one of Spring Boot. */
     public static ClassLoader loader(List<Path> folders) {
         var jars = EntityJars.jars(folders);

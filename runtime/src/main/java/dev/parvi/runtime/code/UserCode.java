@@ -72,8 +72,7 @@ public final class UserCode implements AutoCloseable {
 
     /** Creates the classes that the jars of this class loader list, for a node. */
     public static UserCode load(LayeredSettings layers, ClassLoader loader) {
-        if (loader instanceof BootJar jar) throw jar.notForANode();
-        return load(layers, ListedClasses.of(loader), List.of());
+        return load(layers, ListedClasses.of(EntityCatalog.forNode(loader)), List.of());
     }
 
     /**
@@ -151,6 +150,8 @@ public final class UserCode implements AutoCloseable {
                 && jar.read(beans -> {
                     application = beans;
                     beans.entities().forEach(this::add);
+                    if (entities.isEmpty())
+                        throw StartFailure.usage("The application has no bean of an entity or a process.");
                     if (withConsumers) beans.consumers().forEach(this::add);
                 });
     }

@@ -1,13 +1,14 @@
 package com.example.shop;
 
 import dev.parvi.entity.StepFailed;
+import java.io.IOException;
 import java.util.Map;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import org.springframework.web.client.RestClient;
 
-/** Calls the provider. After any failure but its 402, the step gets another attempt. */
+/** Calls the provider. A 402 declines a purchase. After any other failure, the step gets another attempt. */
 @Component
 final class HttpPayments implements Payments {
     private final RestClient provider;
@@ -38,8 +39,10 @@ final class HttpPayments implements Payments {
                 .contentType(MediaType.APPLICATION_JSON)
                 .body(body)
                 .retrieve()
-                .onStatus(status -> status.value() == 402, (request, response) -> {
-                    throw new StepFailed("the provider has declined");
+                .onStatus(status -> !status.is2xxSuccessful(), (request, response) -> {
+                    if (response.getStatusCode().value() == 402 && !path.equals("/refunds"))
+                        throw new StepFailed("the provider has declined");
+                    throw new IOException("the provider has answered " + response.getStatusCode());
                 })
                 .toBodilessEntity();
     }

@@ -34,7 +34,7 @@ class ShopController {
         return checkouts.as(buyer.getName()).run(id.toString(), order);
     }
 
-    /** Ids are never erased, so the id is a digest of the address. */
+    /** Ids are never erased, so the id is a digest of the address. Call it after the buyer has confirmed the address. */
     @PutMapping("/emails/{address}")
     CompletableFuture<Empty> claim(@PathVariable String address, Principal buyer) {
         var id = UUID.nameUUIDFromBytes(address.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Empty;
+import dev.parvi.entity.EventContext;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.testkit.InMemoryEntities;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -18,12 +22,21 @@ final class CheckoutTest implements Payments {
             Order.newBuilder().setConcert("jazz").setSeats(2).build();
 
     private final Map<String, Long> paid = new HashMap<>();
+    private final Set<String> voided = new HashSet<>();
     private final InMemoryEntities entities = InMemoryEntities.of(Clock.systemUTC(), new Concert(), new Ticket())
             .with(new Checkout(this))
             .with(new Cancellations())
-            .with(new Refunds(this));
+            .with(new Refunds(this))
+            .with(new Voided());
     private final ConcertClient.BlockingConcertClient concerts = ConcertClient.blocking(entities);
-    private boolean losesAnswers;
+    private @Nullable RuntimeException afterCharge;
+
+    private final class Voided extends TicketConsumer {
+        @Override
+        protected void refunded(Refunded event, EventContext context) {
+            voided.add(context.id());
+        }
+    }
 
     @BeforeEach
     void announce() {
@@ -45,14 +58,22 @@ final class CheckoutTest implements Payments {
 
     @Test
     void a_purchase_that_ends_after_the_concert_was_called_off_is_refunded() {
-        losesAnswers = true;
+        afterCharge = new IllegalStateException("no answer");
         checkouts("ann").start("c1", TWO_SEATS);
         concerts.callOff("jazz", Empty.getDefaultInstance());
         assertPaidAndFree(Map.of("c1", 5000L), 3);
 
-        losesAnswers = false;
+        afterCharge = null;
         entities.advance(Duration.ofMinutes(1));
         assertThatThrownBy(() -> checkouts("ann").run("c1", TWO_SEATS)).hasMessageContaining("called off");
+        assertPaidAndFree(Map.of(), 5);
+        assertThat(voided).containsExactly("c1");
+    }
+
+    @Test
+    void a_charge_that_fails_after_it_has_taken_effect_is_refunded() {
+        afterCharge = new StepFailed("unclear");
+        assertThatThrownBy(() -> checkouts("ann").run("c1", TWO_SEATS)).hasMessageContaining("charge");
         assertPaidAndFree(Map.of(), 5);
     }
 
@@ -74,7 +95,7 @@ final class CheckoutTest implements Payments {
     @Override
     public void charge(String key, String purchase, String buyer, long cents) {
         paid.put(purchase, cents);
-        if (losesAnswers) throw new IllegalStateException("no answer");
+        if (afterCharge != null) throw afterCharge;
     }
 
     @Override

@@ -64,7 +64,9 @@ final class ClusterCommand implements Callable<Integer> {
             throw StartFailure.usage(
                     "--store memory: cannot be shared by several nodes: each would have its own entities.");
         }
-        UserCode.forReading(options.layers(), EntityCatalog.loaderOrSamples(settings.entityFolders()))
+        UserCode.forReading(
+                        options.layers(),
+                        EntityCatalog.forNode(EntityCatalog.loaderOrSamples(settings.entityFolders())))
                 .close();
         requireFreePorts(settings);
         // Migrated once before the nodes start, because they cannot create the same tables concurrently.
