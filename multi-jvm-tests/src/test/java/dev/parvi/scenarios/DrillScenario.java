@@ -37,6 +37,15 @@ class DrillScenario {
     }
 
     @Test
+    @Tag("long")
+    void a_drill_runs_processes() throws Exception {
+        var drill = drill("--seed=1", "--seconds=19", "--nodes=2", "--only=kill-one", "--type=wire", "--type=account");
+
+        assertThat(drill.exit).as(drill.output).isZero();
+        assertThat(drill.output).containsPattern("and [1-9]\\d* of their commands are stored");
+    }
+
+    @Test
     void an_invalid_option_is_reported_in_one_sentence() throws Exception {
         var drill = drill("--type", "room", "--send", "hold {\"nights\": \"many\"}");
 
