@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
 import com.google.protobuf.TypeRegistry;
 import dev.parvi.protobuf.Expiry;
 import dev.parvi.protobuf.IdleEntity;
@@ -11,6 +12,7 @@ import dev.parvi.protobuf.InnerAnswer;
 import dev.parvi.protobuf.InnerQuery;
 import dev.parvi.protobuf.OptionsProto;
 import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessInterest;
 import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessReported;
 import dev.parvi.protobuf.ProcessTurn;
@@ -63,7 +65,16 @@ public final class EntityType<S extends Message, E extends Message> {
                             ProcessCall.getDefaultInstance()),
                     new Method(-8, ".Notify", "", false, ProcessCall.getDefaultInstance(), Empty.getDefaultInstance()),
                     new Method(
-                            -9, ".Report", "", false, ProcessReported.getDefaultInstance(), Empty.getDefaultInstance()))
+                            -9, ".Report", "", false, ProcessReported.getDefaultInstance(), Empty.getDefaultInstance()),
+                    new Method(
+                            -10,
+                            ".Inquire",
+                            "",
+                            false,
+                            StringValue.getDefaultInstance(),
+                            ProcessInterest.getDefaultInstance()),
+                    new Method(-11, ".Resume", "", false, ProcessTurn.getDefaultInstance(), Empty.getDefaultInstance()),
+                    new Method(-12, ".Forget", "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance()))
             .collect(Collectors.toUnmodifiableMap(Method::name, method -> method));
 
     private final String name;

@@ -50,6 +50,10 @@ final class Calls {
         return ProcessCall.newBuilder().setKind(kind).setName(name);
     }
 
+    static String nameOf(String rpc, String entity) {
+        return rpc + " of " + entity;
+    }
+
     static ProcessCall.Builder rejected(ProcessCall.Builder call, Rejection rejection) {
         return call.setRejection(ProcessRejection.newBuilder()
                 .setCode(rejection.code().name())

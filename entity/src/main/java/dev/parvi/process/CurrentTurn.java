@@ -141,18 +141,23 @@ final class CurrentTurn {
                         Rejection.Code.RESOURCE_EXHAUSTED,
                         "a process may have 10,000 calls, and 1 MiB with their replies; use forEach, or start further processes");
         }
-        requireRepeated(Calls.describe(call.build()), false);
+        requireRepeated(followsWait ? "" : Calls.describe(call.build()), false);
         host.onProgress();
     }
 
-    /** @param isEndOfFunction whether the calls of compensations may still follow */
+    /**
+     * @param what the call that the function makes; empty at a wait and at the end
+     * @param isEndOfFunction whether the calls of compensations may still follow
+     */
     private void requireRepeated(String what, boolean isEndOfFunction) {
         var missing = journal.firstUnrepeated();
         if (missing == null || host.isForced() || isEndOfFunction && missing.getCompensates()) return;
-        var detail = Calls.describe(missing).equals(what)
-                ? " with another request"
-                : " instead of " + Calls.describe(missing);
-        throw differ("the process has " + what + detail);
+        throw differ(
+                Calls.describe(missing).equals(what)
+                        ? "the process has " + what + " with another request"
+                        : !what.isEmpty()
+                                ? "the process has " + what + " instead of " + Calls.describe(missing)
+                                : "the process leaves out " + Calls.describe(missing));
     }
 
     Stop differ(String how) {
@@ -202,10 +207,10 @@ final class CurrentTurn {
         return end();
     }
 
-    /** Lets the compensations make their calls, after the function has ended in this way. */
-    void beginCompensations(String end) {
+    /** Lets the compensations make their calls, after the function has ended. */
+    void beginCompensations() {
         stop = null;
-        requireRepeated(end, true);
+        requireRepeated("", true);
         compensates = true;
         calls = 0;
         bytes = 0;
@@ -222,7 +227,7 @@ final class CurrentTurn {
 
     /** Returns the request that stores the last turn. */
     ProcessTurn toEnd(ProcessEnded.Builder end) {
-        requireRepeated("its end", false);
+        requireRepeated("", false);
         if (end.getResult().getSerializedSize() > ADDED_BYTES_MAX - ADDED_BYTES_USUAL)
             throw new IllegalStateException("the result of the process has more than 448 KiB");
         var turn = journal.turn();

@@ -1,6 +1,8 @@
 package dev.parvi.process;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
@@ -10,11 +12,13 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessInterest;
 import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessTurn;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -78,16 +82,34 @@ public abstract class DurableProcess<Q extends Message, R extends Message> exten
                 joinChild(state, host);
             }
             case CANCEL_REQUESTED -> joinChild(host.state(ProcessState.class), host);
+            case DUE -> {
+                var state = host.state(ProcessState.class);
+                var own = new EntityName(type().name(), host.id()).text();
+                var unused = host.ask(
+                        isCancelledAbove(own, state.getParentsList(), new HashSet<>(), host)
+                                ? Calls.own(
+                                        type(),
+                                        host.id(),
+                                        ".Join",
+                                        ProcessJoined.newBuilder()
+                                                .setParent(state.getParents(0))
+                                                .setCancels(true)
+                                                .build())
+                                : Calls.own(type(), host.id(), ".Resume", event.getDue()));
+            }
             case ENDED -> {
-                if (event.getEnded().getHasWaited()) host.cancel(TIMER);
+                if (event.getEnded().hasForgetsAt()) {
+                    var unused = host.at(event.getEnded().getForgetsAt(), TIMER)
+                            .ask(Calls.own(type(), host.id(), ".Forget", Empty.getDefaultInstance()));
+                } else if (event.getEnded().getHasWaited()) host.cancel(TIMER);
                 notify(event.getEnded().getParentsList(), event.getEnded().getResult(), host);
             }
-            case ADVANCED, SIGNALLED, JOINED, REPORTED -> {}
+            case ADVANCED, SIGNALLED, JOINED, REPORTED, FORGOTTEN -> {}
             default -> throw new IllegalStateException("a later release of Parvi has stored this event");
         }
     }
 
-    /** A process loses events only at its end. A parent that misses the result asks again within a day. */
+    /** A process loses events only after its end. A parent that misses the result asks again within a day. */
     @Override
     protected final void startedFromState(EventContext context) {}
 
@@ -125,6 +147,20 @@ public abstract class DurableProcess<Q extends Message, R extends Message> exten
                 ? Calls.rejected(ProcessCall.newBuilder(), gone).build()
                 : (ProcessCall) Calls.require(outcome);
         if (Calls.hasOutcome(result)) send(new EntityName(type().name(), host.id()), child, result, host);
+    }
+
+    /** A deadline must not overtake a cancellation that is on its way, as it would when consumers resume after a pause. */
+    private static boolean isCancelledAbove(String child, List<String> parents, Set<String> asked, ProcessHost host) {
+        for (var parent : parents) {
+            if (!asked.add(parent)) continue;
+            var name = EntityName.parse(parent);
+            var outcome = Failures.await(
+                    host.ask(Calls.own(typeOf(name, host), name.id(), ".Inquire", StringValue.of(child))));
+            if (outcome instanceof Rejection) continue;
+            var interest = (ProcessInterest) Calls.require(outcome);
+            if (interest.getCancels() || isCancelledAbove(parent, interest.getParentsList(), asked, host)) return true;
+        }
+        return false;
     }
 
     private void notify(List<String> parents, ProcessCall result, ProcessHost host) {

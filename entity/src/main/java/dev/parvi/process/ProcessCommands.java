@@ -129,7 +129,7 @@ final class ProcessCommands {
     }
 
     private static ProcessCall.Builder callOf(EntityCommand command) {
-        return Calls.of(Kind.COMMAND, command.method().name() + " of " + command.entity())
+        return Calls.of(Kind.COMMAND, Calls.nameOf(command.method().name(), command.entity()))
                 .setDigest(OutcomeRecords.digest(command.request()));
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
 import dev.parvi.entity.CommandContext;
 import dev.parvi.entity.Effect;
 import dev.parvi.entity.Entity;
@@ -13,8 +14,10 @@ import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
 import dev.parvi.protobuf.ProcessCancelRequested;
 import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessForgotten;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessInfo.Status;
+import dev.parvi.protobuf.ProcessInterest;
 import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessReported;
 import dev.parvi.protobuf.ProcessStarted;
@@ -36,6 +39,9 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
     /** A process that waits for another asks it again this often. Its timer also keeps it from expiring. */
     private static final Duration JOINED_EVERY = Duration.ofDays(1);
 
+    /** Until then, a retry finds the outcome under its key, and {@code parvi lost} can list what a restore has lost. */
+    private static final Duration FORGOTTEN_AFTER = Duration.ofDays(1);
+
     @Override
     protected final Effect<?> decide(
             EntityType.Method method, ProcessState state, Message request, CommandContext context) {
@@ -48,7 +54,14 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
             case ProcessService.GET -> reply(info(state));
             case ProcessService.CANCEL -> cancel(state);
             case ".Advance" -> advance(state, (ProcessTurn) request, context.time());
-            case ".Wake" -> wake(state, (ProcessTurn) request, context.time());
+            case ".Wake" -> wake(state, (ProcessTurn) request, state.getParentsCount() > 0, context.time());
+            case ".Resume" -> wake(state, (ProcessTurn) request, false, context.time());
+            case ".Inquire" -> reply(interest(state, ((StringValue) request).getValue()));
+            case ".Forget" ->
+                persist(event().setForgotten(ProcessForgotten.getDefaultInstance())
+                                .build())
+                        .thenForget()
+                        .done();
             case ".Join" -> join(state, (ProcessJoined) request);
             case ".Notify" -> notify(state, (ProcessCall) request, context.time());
             case ".Report" ->
@@ -151,11 +164,16 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                 .setTime(Calls.timestamp(now))
                 .addAllParents(state.getParentsList())
                 .setHasWaited(state.getHasWaited());
+        if (mustForget(state)) end.setForgetsAt(Calls.timestamp(now.plus(FORGOTTEN_AFTER)));
         events.add(event().setEnded(end).build());
-        // The events have copies of replies, which must not outlive an erasure of their entities.
-        return state.getCallsList().stream().anyMatch(ProcessCall::getErasable)
-                ? persist(events).thenForget().done()
-                : done(events);
+        return done(events);
+    }
+
+    /** The events have copies of replies, which must not outlive an erasure of their entities for long. */
+    private boolean mustForget(ProcessState state) {
+        var keep = type().retention().expireAfter();
+        return (keep == null || keep.compareTo(FORGOTTEN_AFTER) > 0)
+                && state.getCallsList().stream().anyMatch(ProcessCall::getErasable);
     }
 
     /** Returns the event that begins a wait, or that ends it at once. */
@@ -182,8 +200,10 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
         return arrived.getKind() == awaited.getKind() && arrived.getName().equals(awaited.getName());
     }
 
-    private Effect<?> wake(ProcessState state, ProcessTurn turn, Instant now) {
+    private Effect<?> wake(ProcessState state, ProcessTurn turn, boolean asksParents, Instant now) {
         if (!state.hasWait() || state.getTurn() != turn.getNumber()) return done(List.of());
+        if (asksParents && isCancellable(state.getWait()))
+            return done(List.of(event().setDue(turn).build()));
         var call = state.getWait().getCall();
         return done(List.of(
                 call.getKind() == Kind.PROCESS
@@ -218,6 +238,19 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
             events.add(event().setJoined(joined).build());
         if (joined.getCancels()) events.addAll(cancellation(state));
         return done(events);
+    }
+
+    private static ProcessInterest interest(ProcessState state, String child) {
+        var passesCancellation = state.getStatus() == Status.RUNNING
+                && state.getCallsList().stream()
+                        .anyMatch(call -> !call.getCompensates()
+                                && call.getName().equals(Calls.nameOf(ProcessService.RUN, child)));
+        return passesCancellation
+                ? ProcessInterest.newBuilder()
+                        .setCancels(state.getCancelRequested())
+                        .addAllParents(state.getParentsList())
+                        .build()
+                : ProcessInterest.getDefaultInstance();
     }
 
     private Effect<?> notify(ProcessState state, ProcessCall result, Instant now) {

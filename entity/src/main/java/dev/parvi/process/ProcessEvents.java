@@ -29,6 +29,7 @@ final class ProcessEvents {
             case JOINED -> state.addParents(event.getJoined().getParent());
             case REPORTED -> state.setProgress(event.getReported().getProgress());
             case ENDED -> end(state, event.getEnded());
+            case DUE, FORGOTTEN -> {}
             default -> throw new IllegalStateException("a later release of Parvi has stored this event");
         }
         return state.build();

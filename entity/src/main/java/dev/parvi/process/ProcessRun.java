@@ -69,8 +69,7 @@ final class ProcessRun implements ProcessContext {
         try {
             var end = run(function);
             if (end.getStatus() != ProcessInfo.Status.COMPLETED) {
-                turn.beginCompensations(
-                        end.getStatus() == ProcessInfo.Status.CANCELLED ? "its cancellation" : "a rejection");
+                turn.beginCompensations();
                 while (!compensations.isEmpty()) compensations.pop().run();
                 turn.requireRunning();
             }

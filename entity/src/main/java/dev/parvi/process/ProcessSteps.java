@@ -53,13 +53,13 @@ final class ProcessSteps {
     @SuppressWarnings({"unchecked", "NullAway"})
     <T> T run(String name, Class<T> type, @Nullable Retry retry, ProcessContext.Step<T> code) {
         int number = counts.merge(name, 1, Integer::sum);
-        var asked = Calls.of(ProcessCall.Kind.STEP, number == 1 ? name : name + " #" + number);
+        var asked = Calls.of(ProcessCall.Kind.STEP, StoredCalls.stepName(name, number));
         var call = turn.repeat(asked);
         if (call == null || CallJournal.isUnfinished(call) || host.isForced() && isUnreadable(call, type)) {
             turn.begin(asked, call != null);
             if (call != null) turn.dropLastRepeated();
             asked.setAttempts(call == null ? 1 : call.getAttempts() + 1);
-            call = attempt(asked, process + "/" + number + "/" + name, type, retry, code);
+            call = attempt(asked, StoredCalls.stepKey(process, name, number), type, retry, code);
         }
         if (call.hasRejection()) {
             var failure = new StepFailed(call.getRejection().getMessage());

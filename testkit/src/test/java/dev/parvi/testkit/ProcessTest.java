@@ -323,6 +323,24 @@ final class ProcessTest {
     }
 
     @Test
+    void a_process_erases_its_copies_of_erasable_replies_a_day_after_its_end() {
+        errand.replace((request, process) -> {
+            if (request.getAmount() > 0) return note("personal", 0);
+            ErrandClient.blocking(process).run("child", note("", 1));
+            process.sleep(ofHours(1));
+            return note("", 7);
+        });
+        var keyed = ErrandClient.of(entities).withKey("k").blocking();
+        keyed.start("e", NOTHING);
+        entities.advance(ofHours(24));
+        assertThat(keyed.run("e", NOTHING).getAmount()).isEqualTo(7);
+
+        entities.advance(ofHours(2));
+        assertThatThrownBy(() -> keyed.run("e", NOTHING)).hasMessageContaining("key");
+        assertThat(errands.run("e", NOTHING).getAmount()).isEqualTo(7);
+    }
+
+    @Test
     void a_fan_out_visits_each_entity_once_although_that_moves_it_in_the_index() {
         for (var n = 0; n < 1_100; n++) JarClient.blocking(entities).add("j" + n, note("", 1));
         errand.replace((request, process) -> {

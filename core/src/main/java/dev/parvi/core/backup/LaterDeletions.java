@@ -19,6 +19,7 @@ import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportedEvents;
+import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.StoreRole;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,9 +146,12 @@ public final class LaterDeletions {
         return all;
     }
 
+    /** An expiry and the erasure with which a process drops its copies recur by themselves. */
     private static boolean isDeletion(Logs.Entry event) {
         return event.isTombstone()
-                || OwnEvents.forgets(event.event(), event.revision()) && !OwnEvents.isExpiry(event.event());
+                || OwnEvents.forgets(event.event(), event.revision())
+                        && !OwnEvents.isExpiry(event.event())
+                        && !event.has(ProcessEvent.getDefaultInstance());
     }
 
     /** An erasure since the restore that repeats none of these has removed the restored data as well. */

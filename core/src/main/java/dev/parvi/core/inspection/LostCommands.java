@@ -24,6 +24,7 @@ import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.StoredRole;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.ProcessEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -344,7 +345,9 @@ public final class LostCommands {
                                 .filter(place -> place > fork)
                                 .ifPresent(place -> repetitions.put(event.shownRevision(), place));
                 }
-                var isRepeated = last.isTombstone() ? isDeleted() : byKey.isPresent() || !repetitions.isEmpty();
+                var isRepeated = last.isTombstone()
+                        ? isDeleted()
+                        : byKey.isPresent() || !repetitions.isEmpty() || isStartedAgain(last);
                 return new Missing(
                         events, isRepeated ? Status.REPEATED : withoutEvents(events), Map.copyOf(repetitions));
             } catch (DamagedRecord damaged) {
@@ -362,6 +365,22 @@ public final class LostCommands {
                     && StoreRetries.get(() -> RemovalLog.covers(new StoreAdapter(current), entity, key, origin)))
                 return KeyTimes.inKey(key) == KeyTimes.NONE ? Status.REPEATED : Status.UNKNOWN;
             return lost.get(0).revision() <= unknownTo ? Status.UNKNOWN : Status.LOST;
+        }
+
+        /** The id of a process makes its start repeatable, whatever the key is. */
+        private boolean isStartedAgain(Logs.Entry lost) {
+            var prototype = ProcessEvent.getDefaultInstance();
+            var first = lost.revision() == 1 && lost.has(prototype) ? at(current, 1) : null;
+            if (first == null) return false;
+            var ours = new Logs.Entry(entity, 1, StoredEvents.require(first))
+                    .payload(prototype)
+                    .getStarted();
+            return ours.toBuilder()
+                    .clearTime()
+                    .build()
+                    .equals(lost.payload(prototype).getStarted().toBuilder()
+                            .clearTime()
+                            .build());
         }
 
         private boolean isDeleted() {

@@ -12,7 +12,9 @@ import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.process.StoredCalls;
 import dev.parvi.protobuf.PlannedSteps;
+import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.StepResult;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -47,7 +49,7 @@ public final class LostSteps {
     /**
      * A step of the old store.
      *
-     * @param key what {@code context.key()} has returned; empty if the event is purged
+     * @param key what its code has got for the other system; empty if the event is purged
      * @param result null if no attempt has ended it
      * @param status repeated if it has a result in the current store
      * @param hasOtherKey whether it gets or has got another key in the current store
@@ -92,29 +94,33 @@ public final class LostSteps {
     private List<Step> of(EntityExtent log) {
         var name = log.entity();
         var byEvent = new LinkedHashMap<String, List<Logs.Entry>>();
-        for (var next = fork(log) + 1; next <= log.head(); ) {
-            var from = next;
-            var page = StoreRetries.get(() -> new StoreAdapter(old).read(name, from, log.head(), PAGE));
-            if (page.isEmpty()) break;
-            for (var entry : page)
-                byEvent.computeIfAbsent(entry.event().getOutcome().getIdempotencyKey(), first -> new ArrayList<>())
-                        .add(entry);
-            next = page.get(page.size() - 1).revision() + 1;
-        }
+        var fork = fork(log);
+        for (var entry : read(old, name, fork, log.head()))
+            byEvent.computeIfAbsent(entry.event().getOutcome().getIdempotencyKey(), first -> new ArrayList<>())
+                    .add(entry);
+        var since = byEvent.isEmpty()
+                ? List.<Logs.Entry>of()
+                : read(current, name, fork, StoreRetries.get(() -> current.head(name)));
         var steps = new ArrayList<Step>();
         byEvent.forEach((key, entries) -> {
             var results = resultsIn(entries);
-            if (!results.isEmpty()) steps.addAll(of(name, key, results));
+            if (!results.isEmpty()) steps.addAll(of(name, key, results, since));
         });
         return steps;
     }
 
-    /** @param key that of the entries: the revision of the event, and perhaps a letter */
-    private List<Step> of(String log, String key, Map<String, Optional<StepResult>> results) {
+    /**
+     * @param key that of the entries: the revision of the event, and perhaps a letter
+     * @param ofAllEvents the entries that only the current store has
+     */
+    private List<Step> of(
+            String log, String key, Map<String, Optional<StepResult>> results, List<Logs.Entry> ofAllEvents) {
         var entity = DataKind.entityOf(log);
         var consumer = log.substring(DataKind.STEPS.prefix().length(), log.length() - entity.length() - 1);
         var cause = new Origin.Event(consumer, Long.parseLong(key.replaceAll("\\D", "")), entity);
         var lost = event(old, cause);
+        if (lost.isPresent() && lost.get().has(ProcessEvent.getDefaultInstance()))
+            return ofProcess(cause, results, ofAllEvents);
         var again = event(current, cause).or(() -> at(current, entity, repetition.applyAsLong(cause)));
         var oldKey = lost.map(event -> EventKeys.of(consumer, event)).orElse("");
         var hasOtherKey = lost.isPresent()
@@ -131,6 +137,39 @@ public final class LostSteps {
                 done.getOrDefault(step, Optional.empty()).isPresent() ? Status.REPEATED : Status.LOST,
                 hasOtherKey)));
         return steps;
+    }
+
+    /** The key of a step is made of the id of its process, so its repetition may follow from any event. An attempt that has failed counts as begun. */
+    private static List<Step> ofProcess(
+            Origin.Event cause, Map<String, Optional<StepResult>> results, List<Logs.Entry> since) {
+        var done = resultsIn(since);
+        var steps = new ArrayList<Step>();
+        results.forEach((step, attempt) -> {
+            var name = step.substring(NAMED.length());
+            var isRepeated = done.getOrDefault(step, Optional.empty())
+                    .flatMap(StoredCalls::resultOf)
+                    .isPresent();
+            steps.add(new Step(
+                    cause,
+                    name,
+                    StoredCalls.keyOf(cause.entity(), name),
+                    attempt.flatMap(StoredCalls::resultOf).orElse(null),
+                    isRepeated ? Status.REPEATED : Status.LOST,
+                    false));
+        });
+        return steps;
+    }
+
+    private static List<Logs.Entry> read(EventStore store, String log, long after, long head) {
+        var entries = new ArrayList<Logs.Entry>();
+        for (var next = after + 1; next <= head; ) {
+            var from = next;
+            var page = StoreRetries.get(() -> new StoreAdapter(store).read(log, from, head, PAGE));
+            if (page.isEmpty()) break;
+            entries.addAll(page);
+            next = page.get(page.size() - 1).revision() + 1;
+        }
+        return entries;
     }
 
     private List<Logs.Entry> entries(String log, String key) {

@@ -107,8 +107,10 @@ final class LostList implements LostCommands.Listener {
         follow(events, 1, open);
         while (!open.isEmpty()) {
             var line = open.pop();
-            report.print(line.command, line.depth);
-            follow(Event.of(line.command), line.depth + 1, open);
+            // The commands with which a process stores its progress mean nothing to an operator.
+            var isShown = !line.command.last().getMethod().startsWith(".");
+            if (isShown) report.print(line.command, line.depth);
+            follow(Event.of(line.command), line.depth + (isShown ? 1 : 0), open);
         }
     }
 

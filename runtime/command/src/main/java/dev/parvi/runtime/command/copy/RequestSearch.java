@@ -7,7 +7,9 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.process.StoredCalls;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.runtime.management.StateView;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -44,8 +46,12 @@ final class RequestSearch {
         var empty = method.request().getDefaultInstanceForType();
         if (method.isDeletion()) return Optional.of(empty);
         var search = new RequestSearch(entity, last);
-        for (var event : events)
-            Optional.ofNullable(StoredEvents.message(type, event)).ifPresent(search::collect);
+        for (var event : events) {
+            var message = StoredEvents.message(type, event);
+            if (message instanceof ProcessEvent process)
+                message = StoredEvents.parsed(empty, StoredCalls.requestIn(process));
+            if (message != null) search.collect(message);
+        }
         Optional.ofNullable(
                         StoredEvents.parsed(method.reply(), last.getOutcome().getReply()))
                 .ifPresent(search::collect);

@@ -1,0 +1,161 @@
+package dev.parvi.samples.wires;
+
+import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
+import static dev.parvi.servers.TestLimits.WAIT_MAX;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.parvi.client.ParviClient;
+import dev.parvi.process.ProcessContext;
+import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.runtime.command.Parvi;
+import dev.parvi.samples.bank.AccountClient;
+import dev.parvi.samples.bank.GetRequest;
+import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Takes processes through a restore as an operator does: start paused, repeat what was lost, resume, and list again. */
+@Timeout(TEST_SECONDS_MAX)
+final class RestoredWiresIT {
+    private static final String REQUEST = "{\"from\":\"a\",\"to\":\"b\",\"amount\":\"1\"}";
+    private static final String PAUSED = "--set=parvi.node.consumers=off";
+
+    @TempDir
+    Path folder;
+
+    /** The process {@code p} waits for {@code pc}, which waits for {@code pcc}, which sleeps. Any other reads an account and charges. */
+    private static final class Release extends WireProcess {
+        @Override
+        protected WireResult run(WireRequest request, ProcessContext process) {
+            switch (process.id()) {
+                case "p", "pc" -> WireClient.blocking(process).run(process.id() + "c", request);
+                case "pcc" -> process.sleep(Duration.ofSeconds(request.getAmount()));
+                default -> {
+                    AccountClient.blocking(process).get("a", GetRequest.getDefaultInstance());
+                    process.sleep(Duration.ofMillis(1));
+                    process.step("charge", String.class, key -> "receipt");
+                }
+            }
+            return WireResult.getDefaultInstance();
+        }
+    }
+
+    @Test
+    void a_start_that_is_repeated_with_another_key_repeats_its_steps() throws IOException {
+        try (var old = start("old")) {
+            run(old, "kept", "k1");
+            await(old, "kept", ProcessInfo::hasEndedAt);
+            parvi("backup", "--once", "--to=" + folder.resolve("backup"), store("old"));
+            run(old, "w", "k2");
+            await(old, "w", ProcessInfo::hasEndedAt);
+        }
+        parvi("restore", "--from=" + folder.resolve("backup"), store("new"));
+        assertThat(lost())
+                .containsSubsequence(
+                        "lost ",
+                        "wire/w ",
+                        REQUEST,
+                        "lost: step charge with the key wire/w/1/charge returned \"receipt\"")
+                .doesNotContain(".Advance");
+
+        try (var restored = start("new")) {
+            run(restored, "w", "other");
+            await(restored, "w", ProcessInfo::hasEndedAt);
+        }
+        assertThat(lost()).contains("repeated: step charge", "0 commands lost").doesNotContain("lost: ");
+    }
+
+    @Test
+    void a_deadline_does_not_overtake_a_cancellation_that_was_sent_during_a_pause() throws Exception {
+        var seconds = 4;
+        while (!isCancelledInTime("" + seconds, seconds)) seconds *= 2;
+        try (var resumed = start("" + seconds)) {
+            assertThat(List.of("p", "pc", "pcc"))
+                    .map(id -> await(resumed, id, ProcessInfo::hasEndedAt).getStatus())
+                    .containsOnly(ProcessInfo.Status.CANCELLED);
+        }
+    }
+
+    /** Returns after the end of the sleep, and returns false if the machine was too slow to pause before it. */
+    private boolean isCancelledInTime(String store, int seconds) throws Exception {
+        try (var running = start(store)) {
+            TestNode.send(
+                    "POST",
+                    running.url() + "/wire/p/run",
+                    REQUEST.replace("1", "" + seconds),
+                    "Prefer",
+                    "respond-async");
+            Awaitility.await()
+                    .atMost(WAIT_MAX)
+                    .until(() -> TestNode.send("GET", running.url() + "/wire/pcc", "")
+                            .body()
+                            .matches(".*(waitsUntil|endedAt)\":\".*"));
+        }
+        var stopped = Instant.now();
+        try (var paused = start(store, PAUSED)) {
+            var sleeper = await(paused, "pcc", any -> true);
+            var until = Instant.ofEpochSecond(sleeper.getWaitsUntil().getSeconds());
+            if (!until.isAfter(stopped)) return false;
+            assertThat(TestNode.send("POST", paused.url() + "/wire/p/cancel", "{}")
+                            .statusCode())
+                    .isEqualTo(200);
+            Thread.sleep(Math.max(
+                    0, Duration.between(Instant.now(), until.plusSeconds(1)).toMillis()));
+            return true;
+        }
+    }
+
+    private TestCluster start(String name, String... more) {
+        var arguments = Stream.concat(Stream.of(store(name)), Stream.of(more)).toList();
+        return TestCluster.startInOneJvm(folder.resolve(name), 1, arguments, List.of(new Release()));
+    }
+
+    private String store(String name) {
+        return "--store=sqlite:" + folder.resolve(name + ".db");
+    }
+
+    private static void run(TestCluster cluster, String id, String key) throws IOException {
+        assertThat(TestNode.send("POST", cluster.url() + "/wire/" + id + "/run", REQUEST, "Idempotency-Key", key)
+                        .statusCode())
+                .isIn(200, 202);
+    }
+
+    private static ProcessInfo await(TestCluster cluster, String id, Predicate<ProcessInfo> condition) {
+        try (var client = ParviClient.connect(URI.create(cluster.url()))) {
+            return WireHttpClient.of(client, id)
+                    .get()
+                    .until(condition)
+                    .within(WAIT_MAX)
+                    .send()
+                    .value();
+        }
+    }
+
+    private String lost() {
+        return parvi("lost", store("old").replace("--store", "--from"), store("new"));
+    }
+
+    private static String parvi(String... arguments) {
+        var out = new StringWriter();
+        var code = new CommandLine(Parvi.class)
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(out))
+                .execute(arguments);
+        assertThat(code).as(out::toString).isIn(0, 6);
+        return out.toString();
+    }
+}
