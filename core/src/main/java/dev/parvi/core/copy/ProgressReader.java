@@ -18,12 +18,13 @@ import dev.parvi.protobuf.ExportedTimers;
 import dev.parvi.protobuf.RevisionRange;
 import dev.parvi.protobuf.TimersChanged;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +50,12 @@ final class ProgressReader {
     private final StoreAdapter logs;
     private final Consumer<ExportBlock> out;
     private final CopyHost host;
-    private final Map<String, Source> sources = new HashMap<>();
+    private final WorkerPool threads;
+    private final Map<String, Source> sources = new ConcurrentHashMap<>();
 
-    ProgressReader(EventStore store, Consumer<ExportBlock> out, CopyHost host) {
+    /** Each worker takes several reads, so the threads read many at once. The blocks of different workers may have any order. */
+    ProgressReader(EventStore store, Consumer<ExportBlock> out, CopyHost host, WorkerPool threads) {
+        this.threads = threads;
         this.host = host;
         this.store = store;
         this.logs = new StoreAdapter(store);
@@ -60,12 +64,17 @@ final class ProgressReader {
 
     /** Reads the positions that have changed, and writes the timers that belong to them. Call it before the feed is read to a cut. */
     void readPositions(ConsumerCatalog consumers, String prefix) {
+        var quarters = new ArrayList<Runnable>();
         for (var consumer : consumers.getConsumersList()) {
             var type = consumer.getEntityType();
             if (type.isEmpty() || !EntityName.prefixOf(type).startsWith(prefix)) continue;
             for (var quarter : Workers.quarters())
-                if (read(consumer, quarter).isDivided) Workers.partsOf(quarter).forEach(part -> read(consumer, part));
+                quarters.add(() -> {
+                    if (read(consumer, quarter).isDivided)
+                        Workers.partsOf(quarter).forEach(part -> read(consumer, part));
+                });
         }
+        threads.forEach(quarters, Runnable::run);
     }
 
     private Source read(DeclaredConsumer consumer, int worker) {
@@ -81,8 +90,9 @@ final class ProgressReader {
 
     /** Writes the positions with the events after their cursors. Call it after the feed is read to the cut, so that it finds all of them. */
     void writeBacklogs() {
-        for (var source : sources.values())
+        threads.forEach(sources.values(), source -> {
             if (source.scan != null && source.scan.writeIfComplete()) source.scan = null;
+        });
     }
 
     /** One worker of the source. */

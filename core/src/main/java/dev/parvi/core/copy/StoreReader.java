@@ -62,7 +62,7 @@ public final class StoreReader implements AutoCloseable {
         this.tally = new Tally(progress, Totals.of(from.getTotals()));
         this.clock = clock;
         this.checkpoint = from;
-        this.progress = new ProgressReader(store, this.out, clock);
+        this.progress = new ProgressReader(store, this.out, clock, workers);
         this.changes = new ChangeBlocks(store, this.out);
     }
 
@@ -90,7 +90,7 @@ public final class StoreReader implements AutoCloseable {
     /** Lists the whole store again. The later blocks then need no earlier one. */
     public void listAgain() {
         checkpoint = checkpoint.toBuilder().setListingsLeft(1).clearCursor().build();
-        progress = new ProgressReader(store, out, clock);
+        progress = new ProgressReader(store, out, clock, workers);
         changes = new ChangeBlocks(store, out);
         catalog = null;
     }
