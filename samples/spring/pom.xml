@@ -72,6 +72,8 @@
         <configuration>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <groups>${integration.tests}</groups>
+          <!-- It needs the command parvi, and runs by its name. -->
+          <excludes><exclude>**/ReleaseIT.java</exclude></excludes>
         </configuration>
       </plugin>
       <plugin>

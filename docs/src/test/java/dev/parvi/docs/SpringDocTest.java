@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SpringDocTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final String SAMPLE = "samples/spring/";
-    private static final String CHECKED = "Tests run: 1, Failures: 0, Errors: 0, Skipped: 0.*ReleaseCheck";
+    private static final String CHECKED = "Tests run: 1, Failures: 0, Errors: 0, Skipped: 0.*ReleaseIT";
 
     @Test
     void boot_3_needs_the_property_that_its_error_names_and_nothing_else(@TempDir Path folder) throws IOException {
@@ -27,7 +27,7 @@ class SpringDocTest {
                 .replace("starter-webmvc", "starter-web")
                 .replace("starter-security-oauth2", "starter-oauth2");
 
-        var refused = verify(project, pom, artifacts, "-Dit.test=ReleaseCheck");
+        var refused = verify(project, pom, artifacts, "-Dit.test=ReleaseIT");
         assertThat(refused.exitCode()).isNotZero();
         assertThat(refused.output()).contains("APPLICATION FAILED TO START", "<sqlite-jdbc.version>");
 
@@ -36,7 +36,7 @@ class SpringDocTest {
                 project,
                 pom.replace("</properties>", property + "</properties>"),
                 artifacts,
-                "-Dit.test=ShopIT#*new_release,ReleaseCheck");
+                "-Dit.test=ShopIT#*new_release,ReleaseIT");
         assertThat(passed.exitCode()).as(passed.output()).isZero();
         assertThat(passed.output())
                 .containsPattern("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0.*ShopIT")
@@ -48,7 +48,7 @@ class SpringDocTest {
         var project = copy(folder.resolve("shop"));
         var pom = Files.readString(project.resolve("pom.xml"));
         var checked = verify(
-                project, pom, FirstServiceDocTest.install(folder.resolve("artifacts")), "-Dit.test=ReleaseCheck");
+                project, pom, FirstServiceDocTest.install(folder.resolve("artifacts")), "-Dit.test=ReleaseIT");
         assertThat(checked.output()).containsPattern(CHECKED);
     }
 

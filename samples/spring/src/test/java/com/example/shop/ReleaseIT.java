@@ -12,8 +12,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Needs the command {@code parvi}, so it runs only by its name: {@code mvn verify -Dit.test=ReleaseCheck -Dparvi.command=FILE}. */
-final class ReleaseCheck {
+/** Needs the command {@code parvi}, so it runs only by its name: {@code mvn verify -Dit.test=ReleaseIT -Dparvi.command=FILE}. */
+final class ReleaseIT {
     private static final String PURCHASE = new UUID(0, 1).toString();
 
     @TempDir
