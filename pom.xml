@@ -70,6 +70,7 @@
     <!-- Newer than the driver's own. -->
     <netty.version>4.1.136.Final</netty.version>
     <vertx.version>4.5.24</vertx.version>
+    <dbos.version>1.1.0-m6</dbos.version>
     <restate.version>2.4.0</restate.version>
     <cassandra.version>5.0.9</cassandra.version>
     <kafka.version>4.4.0</kafka.version>
@@ -261,6 +262,7 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-pg-client</artifactId><version>${vertx.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-redis-client</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>dev.dbos</groupId><artifactId>transact</artifactId><version>${dbos.version}</version></dependency>
       <dependency><groupId>dev.restate</groupId><artifactId>sdk-java-http</artifactId><version>${restate.version}</version></dependency>
       <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-util</artifactId><version>${asm.version}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>

@@ -18,6 +18,10 @@
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-deploy</artifactId></dependency>
     <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId></dependency>
+    <!-- The versions that DBOS needs. -->
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.22</version></dependency>
+    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version></dependency>
+    <dependency><groupId>dev.dbos</groupId><artifactId>transact</artifactId></dependency>
     <dependency><groupId>dev.restate</groupId><artifactId>sdk-java-http</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-pg-client</artifactId></dependency>

@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
         name = "peers",
         mixinStandardHelpOptions = true,
         sortOptions = false,
+        subcommands = TransferBench.class,
         description = "Compares commands and queries to those of other products. Leaves out what is not installed.")
 final class PeersBench implements Callable<Integer> {
     static final List<Kind> KINDS = List.of(Kind.COMMAND, Kind.QUERY);

@@ -3,6 +3,7 @@ package dev.parvi.bench.peers;
 import dev.parvi.persistence.cassandra.server.CassandraOptions;
 import dev.parvi.persistence.cassandra.server.CassandraOptions.CommitLogSync;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
+import dev.parvi.servers.postgres.PostgresServer;
 import dev.parvi.testkit.ProcessNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,14 +20,19 @@ final class ParviPeer {
     /** All requests go to one of the nodes. */
     static Peer startOnPostgres(Processes processes, int nodes) throws IOException {
         var server = PostgresPeer.startServer(processes);
+        return startOnPostgres(processes, nodes, server, server.port());
+    }
+
+    /** @param port that of the server, or of a relay */
+    static Peer startOnPostgres(Processes processes, int nodes, PostgresServer server, int port) throws IOException {
         var settings = List.of(
                 "--store",
-                server.url(),
+                server.url().replace(":" + server.port() + "/", ":" + port + "/"),
                 "--set",
                 "parvi.persistence.postgres.password-file=" + server.passwordFile(),
                 "--set",
                 "parvi.persistence.auto-migrate=on");
-        return start(processes, "parvi-postgres-" + nodes, nodes, settings);
+        return start(processes, "parvi-postgres-" + port, nodes, settings);
     }
 
     /** All requests go to one of the nodes. Cassandra has one server. */

@@ -1,0 +1,103 @@
+package dev.parvi.bench;
+
+import dev.parvi.bench.peers.Bank;
+import dev.parvi.bench.peers.CountingRelay;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Stream;
+
+/** Sends transfers between random accounts to one service, and knows the balances that must result. */
+final class MeasuredBank {
+    private static final int ACCOUNTS = 1_000;
+    private static final long BALANCE = 1_000_000;
+    private static final int COUNTED = 100;
+
+    private final Bank bank;
+    private final List<ProcessHandle> servers;
+    private final AtomicLongArray balances = new AtomicLongArray(ACCOUNTS);
+
+    MeasuredBank(Bank bank, List<ProcessHandle> servers) {
+        this.bank = bank;
+        this.servers = servers;
+        for (var n = 0; n < ACCOUNTS; n++) balances.set(n, bank.deposit("a" + n, BALANCE));
+    }
+
+    String name() {
+        return bank.kind().toString();
+    }
+
+    /** Each client begins its next transfer at the end of the last. */
+    Turn run(int clients, Duration time) {
+        var threads = Executors.newFixedThreadPool(clients);
+        try {
+            var processor = ProcessorTime.withDescendants(servers);
+            var begun = System.nanoTime();
+            var running = Stream.generate(
+                            () -> CompletableFuture.supplyAsync(() -> transferUntil(begun + time.toNanos()), threads))
+                    .limit(clients)
+                    .toList();
+            var times = running.stream()
+                    .flatMap(each -> each.join().stream())
+                    .sorted()
+                    .toList();
+            var count = times.size();
+            var result = new WrkRun.Result(
+                    count,
+                    Duration.ofNanos(System.nanoTime() - begun),
+                    times.get(count / 2),
+                    times.get(count * 99 / 100),
+                    times.get(count - 1),
+                    0);
+            return new Turn(result, ProcessorTime.withDescendants(servers).minus(processor));
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private List<Duration> transferUntil(long endNanos) {
+        var times = new ArrayList<Duration>();
+        do {
+            var begun = System.nanoTime();
+            var from = ThreadLocalRandom.current().nextInt(ACCOUNTS);
+            transfer(from, (from + ThreadLocalRandom.current().nextInt(1, ACCOUNTS)) % ACCOUNTS);
+            times.add(Duration.ofNanos(System.nanoTime() - begun));
+        } while (System.nanoTime() - endNanos < 0);
+        return times;
+    }
+
+    private void transfer(int from, int to) {
+        bank.transfer("a" + from, "a" + to);
+        balances.decrementAndGet(from);
+        balances.incrementAndGet(to);
+    }
+
+    /** Returns the least work during one of many single transfers, because background work adds to the others. */
+    Measurement count(CountingRelay relay) throws SQLException, InterruptedException {
+        var commits = Long.MAX_VALUE;
+        var roundTrips = Long.MAX_VALUE;
+        for (var n = 0; n < COUNTED; n++) {
+            // What follows the last transfer must not overlap with this one.
+            Thread.sleep(150);
+            var commitsBefore = relay.commits();
+            var roundTripsBefore = relay.roundTrips();
+            transfer(0, 1);
+            roundTrips = Math.min(roundTrips, relay.roundTrips() - roundTripsBefore);
+            commits = Math.min(commits, relay.commits() - commitsBefore);
+        }
+        return Measurement.of(name()).with("commits", commits).with("round trips", roundTrips);
+    }
+
+    void requireBalances() {
+        for (var n = 0; n < ACCOUNTS; n++) {
+            var found = bank.deposit("a" + n, 1);
+            if (found != balances.incrementAndGet(n))
+                throw new IllegalStateException(name() + " has " + found + " in a" + n + ", not " + balances.get(n));
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package dev.parvi.bench;
+
+import dev.parvi.bench.peers.Bank;
+import dev.parvi.bench.peers.Processes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Compares a transfer, from its request to its stored end, to that of other products. The progress is on standard error. */
+@Command(
+        name = "transfers",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description =
+                "Compares transfers on PostgreSQL to those of DBOS and Restate. Leaves out what is not installed.")
+final class TransferBench implements Callable<Integer> {
+    private static final int CLIENTS_MAX = 32;
+
+    @Option(
+            names = "--peers",
+            split = ",",
+            defaultValue = "process,consumer,dbos,restate",
+            description =
+                    "The services (default: ${DEFAULT-VALUE}). The first two are Parvi's samples wire and transfer.")
+    private List<Bank.Kind> kinds = List.of();
+
+    @Option(
+            names = "--warm-seconds",
+            defaultValue = "90",
+            description = "Seconds of load for each service before it is measured (default: ${DEFAULT-VALUE}).")
+    private int warmSeconds;
+
+    @Option(names = "--seconds", defaultValue = "6", description = "Seconds per turn (default: ${DEFAULT-VALUE}).")
+    private int seconds;
+
+    @Option(names = "--turns", defaultValue = "3", description = "Turns of each service (default: ${DEFAULT-VALUE}).")
+    private int turns;
+
+    @Option(names = "--count", description = "Count the commits and round trips of a transfer instead.")
+    private boolean counts;
+
+    @Option(names = "--json", paramLabel = "FILE", description = "Write the results to this file as JSON.")
+    private @Nullable Path json;
+
+    private final Report report = new Report();
+
+    @Override
+    public Integer call() throws IOException, SQLException, InterruptedException {
+        var folder = Files.createTempDirectory("parvi-bench");
+        try (var processes = new Processes(folder)) {
+            var banks = new ArrayList<MeasuredBank>();
+            for (var kind : kinds) {
+                var missing = counts && kind == Bank.Kind.RESTATE ? "a database to count in" : kind.missing();
+                System.err.println(kind + (missing.isEmpty() ? ": starting" : " is left out. Missing: " + missing));
+                if (missing.isEmpty()) banks.add(start(kind, processes));
+            }
+            if (!counts) compare(banks);
+            banks.forEach(MeasuredBank::requireBalances);
+            if (json != null) Files.writeString(json, report.toJson());
+            return banks.isEmpty() ? 1 : 0;
+        } finally {
+            Bench.delete(folder);
+        }
+    }
+
+    private MeasuredBank start(Bank.Kind kind, Processes processes)
+            throws IOException, SQLException, InterruptedException {
+        var others = ProcessHandle.current().children().toList();
+        var bank = Bank.start(kind, processes, counts);
+        var servers = ProcessHandle.current().children().filter(child -> !others.contains(child));
+        var measured = new MeasuredBank(bank, servers.toList());
+        var relay = bank.relay();
+        if (relay != null) System.out.println(report.add(measured.count(relay)));
+        return measured;
+    }
+
+    /** The services take turns, so that a change in the speed of the machine affects all. */
+    private void compare(List<MeasuredBank> banks) {
+        for (var bank : banks) {
+            System.err.println(bank.name() + ": warming up");
+            bank.run(CLIENTS_MAX, Duration.ofSeconds(warmSeconds));
+        }
+        var results = new LinkedHashMap<String, List<Turn>>();
+        for (var turn = 1; turn <= turns; turn++) {
+            System.err.println("turn " + turn + " of " + turns);
+            for (var clients : List.of(CLIENTS_MAX, 1))
+                for (var bank : banks)
+                    results.computeIfAbsent(bank.name() + " c=" + clients, first -> new ArrayList<>())
+                            .add(bank.run(clients, Duration.ofSeconds(seconds)));
+        }
+        results.forEach((name, all) -> System.out.println(report.add(Turn.medians(name, all))));
+    }
+}
