@@ -44,6 +44,7 @@ public abstract class SqlReads {
     private final PreparedStatement findEntity;
     private final PreparedStatement findByKey;
     private final PreparedStatement findWriter;
+    private final PreparedStatement findAnySnapshot;
     private final PreparedStatement findEntities;
     private final PreparedStatement findDueTimers;
     private final PreparedStatement findTimers;
@@ -64,6 +65,8 @@ public abstract class SqlReads {
         findWriter = connection.prepareStatement("SELECT writer FROM event WHERE entity = ? AND revision = ?");
         findSnapshots = connection.prepareStatement("SELECT revision, writer, time, record, checksum FROM snapshot"
                 + SqlSnapshots.IN_RANGE + " ORDER BY revision DESC");
+        findAnySnapshot = connection.prepareStatement(
+                "SELECT 1 FROM snapshot WHERE entity = (SELECT number FROM entity WHERE id = ?) LIMIT 1");
         findEntities = connection.prepareStatement(dialect.findEntities);
         var timers = "SELECT entity, name, revision, time, command FROM timer"
                 + " WHERE owner = (SELECT number FROM entity WHERE id = ?) AND ";
@@ -150,6 +153,11 @@ public abstract class SqlReads {
 
     /** Skips invalid snapshots, newest first. Replay works without a snapshot. */
     final Optional<Snapshot> load(String entity, SnapshotRange range) throws SQLException {
+        // Most entities have none, which takes no transaction to see.
+        findAnySnapshot.setString(1, entity);
+        try (var any = findAnySnapshot.executeQuery()) {
+            if (!any.next()) return Optional.empty();
+        }
         return inTransaction(() -> loadNow(entity, range));
     }
 

@@ -11,20 +11,31 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The entries in indexes that a transaction replaces, stored in one round trip. */
+/** The entries in indexes that a transaction replaces, stored by one statement. */
 final class EntryBatch {
-    private final Connection connection;
-    private final PreparedStatement store;
-    /** The new entries by the numbers of their entities. */
-    private final Map<Long, Set<ListEntry>> changed = new LinkedHashMap<>();
+    /** For a transaction that has locked the rows of the entities. */
+    static final String STORE = statement("");
 
-    EntryBatch(Connection connection) throws SQLException {
-        this.connection = connection;
-        store = connection.prepareStatement("WITH wanted(entity, list, key) AS (SELECT * FROM"
-                + " unnest(?::bigint[], ?::bigint[], ?::bytea[])),"
-                + " removed AS (DELETE FROM list_entry WHERE entity = ANY(?) AND (entity, list, key) NOT IN"
-                + " (SELECT entity, list, key FROM wanted))"
-                + " INSERT INTO list_entry(entity, list, key) SELECT * FROM wanted ON CONFLICT DO NOTHING");
+    /**
+     * For a transaction that does not know yet which of its appends were fenced: the entities of the others have its row and its label. This
+     * cannot be a part of their statement, whose snapshot may lack the entries of a transaction that it has waited for.
+     */
+    static final String STORE_IF_APPENDED =
+            statement(" AND xmin = pg_current_xact_id()::xid AND xact >= pg_current_xact_id()");
+
+    private final Map<String, Set<ListEntry>> changed = new LinkedHashMap<>();
+
+    private static String statement(String condition) {
+        return "WITH own AS (SELECT number, id FROM entity WHERE id = ANY(?)" + condition + "),"
+                + " wanted AS (SELECT number, list, key FROM"
+                + " unnest(?::text[], ?::bigint[], ?::bytea[]) AS given(id, list, key) JOIN own USING (id)),"
+                + " removed AS (DELETE FROM list_entry WHERE entity = ANY(ARRAY(SELECT number FROM own))"
+                + " AND (entity, list, key) NOT IN (SELECT * FROM wanted))"
+                + " INSERT INTO list_entry(entity, list, key) SELECT * FROM wanted ON CONFLICT DO NOTHING";
+    }
+
+    boolean isEmpty() {
+        return changed.isEmpty();
     }
 
     void clear() {
@@ -36,13 +47,13 @@ final class EntryBatch {
      *
      * @param entries null if they do not change
      */
-    void add(long entity, @Nullable Set<ListEntry> entries) {
+    void add(String entity, @Nullable Set<ListEntry> entries) {
         if (entries != null) changed.put(entity, entries);
     }
 
-    void flush() throws SQLException {
-        if (changed.isEmpty()) return;
-        List<Long> entities = new ArrayList<>();
+    /** Sets the parameters of one of the statements, from the number {@code first} on. */
+    void bind(Connection connection, PreparedStatement statement, int first) throws SQLException {
+        List<String> entities = new ArrayList<>();
         List<Long> lists = new ArrayList<>();
         List<byte[]> keys = new ArrayList<>();
         changed.forEach((entity, entries) -> entries.forEach(entry -> {
@@ -50,11 +61,10 @@ final class EntryBatch {
             lists.add(entry.index());
             keys.add(entry.key().toByteArray());
         }));
-        store.setArray(1, connection.createArrayOf("int8", entities.toArray()));
-        store.setArray(2, connection.createArrayOf("int8", lists.toArray()));
-        store.setArray(3, connection.createArrayOf("bytea", keys.toArray(new byte[0][])));
-        store.setArray(4, connection.createArrayOf("int8", changed.keySet().toArray()));
-        store.executeUpdate();
-        clear();
+        statement.setArray(
+                first, connection.createArrayOf("text", changed.keySet().toArray(String[]::new)));
+        statement.setArray(first + 1, connection.createArrayOf("text", entities.toArray(String[]::new)));
+        statement.setArray(first + 2, connection.createArrayOf("int8", lists.toArray(Long[]::new)));
+        statement.setArray(first + 3, connection.createArrayOf("bytea", keys.toArray(new byte[0][])));
     }
 }

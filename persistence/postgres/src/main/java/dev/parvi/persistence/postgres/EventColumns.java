@@ -53,25 +53,27 @@ final class EventColumns {
     }
 
     /**
-     * Sets the six arrays as parameters of a statement. The driver sends typed arrays in binary form, and others as text.
+     * Sets the six arrays as parameters of a statement, and returns the number of the next one. The driver sends typed arrays in binary form, and others as text.
      *
      * @param first the number of the first parameter
      * @param entityType the type of the first array
      */
-    void bind(Connection connection, PreparedStatement statement, int first, String entityType) throws SQLException {
+    int bind(Connection connection, PreparedStatement statement, int first, String entityType) throws SQLException {
         statement.setArray(first, connection.createArrayOf(entityType, entities.toArray()));
         statement.setArray(first + 1, connection.createArrayOf("int8", revisions.toArray(Long[]::new)));
         statement.setArray(first + 2, connection.createArrayOf("text", writers.toArray(String[]::new)));
         statement.setArray(first + 3, connection.createArrayOf("bytea", records.toArray(new byte[0][])));
         statement.setArray(first + 4, connection.createArrayOf("int8", checksums.toArray(Long[]::new)));
         statement.setArray(first + 5, connection.createArrayOf("int8", keyHashes.toArray(new Long[0])));
+        return first + 6;
     }
 
-    /** Sets the writer, the record, the checksum and the key's hash of the first event as parameters, from the number {@code first} on. */
-    void bindFirst(PreparedStatement statement, int first) throws SQLException {
+    /** Sets the writer, the record, the checksum and the key's hash of the first event as parameters, as {@link #bind} does. */
+    int bindFirst(PreparedStatement statement, int first) throws SQLException {
         statement.setString(first, writers.get(0));
         statement.setBytes(first + 1, records.get(0));
         statement.setLong(first + 2, checksums.get(0));
         statement.setObject(first + 3, keyHashes.get(0), Types.BIGINT);
+        return first + 4;
     }
 }

@@ -16,17 +16,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the events of existing entities in one round trip: the usual case. Everything else needs {@link PostgresTables}, which locks the rows
+ * Stores events with their entries in indexes in one round trip: the usual case. Everything else needs {@link PostgresTables}, which locks the rows
  * of the entities first. Not thread-safe.
  */
 final class FencedAppends implements WriteTask.EventStatement {
     private static final String IS_MEMBER = " ? IN (" + RosterCheck.UNCHECKED + ", " + MemberLock.REVISION + ")";
 
     /** The positions of an entity's events must have the order of their revisions. */
-    private static final String STORE = MemberLock.SHARE + "WITH moved AS (UPDATE entity SET head = moving.head,"
+    private static final String STORE = "WITH moved AS (UPDATE entity SET head = moving.head,"
             + " xact = greatest(xact, pg_current_xact_id())"
             + " FROM (SELECT * FROM unnest(?::text[], ?::bigint[], ?::bigint[]) AS given(id, before, head)"
             + PostgresTables.LOCK_ORDER + ") AS moving"
@@ -41,7 +42,7 @@ final class FencedAppends implements WriteTask.EventStatement {
             + " SELECT id FROM moved";
 
     /** The same for one event. The server sets up each step of a plan for each execution, and this one needs no arrays, sorts or joins. */
-    private static final String STORE_ONE = MemberLock.SHARE + "WITH moved AS (UPDATE entity SET head = head + 1,"
+    private static final String STORE_ONE = "WITH moved AS (UPDATE entity SET head = head + 1,"
             + " xact = greatest(xact, pg_current_xact_id()) WHERE id = ? AND head = ? AND" + IS_MEMBER
             + " RETURNING number, head, xact)"
             + " INSERT INTO event(entity, revision, xact, writer, record, checksum, key_hash)"
@@ -49,8 +50,9 @@ final class FencedAppends implements WriteTask.EventStatement {
 
     private final Connection connection;
     private final RosterCheck roster;
-    private final PreparedStatement store;
-    private final PreparedStatement storeOne;
+    private final Map<Parts, PreparedStatement> statements = new HashMap<>();
+    private final EntryBatch entries = new EntryBatch();
+    private final Set<String> added = new TreeSet<>();
     private final EventColumns events = new EventColumns();
     /** The new heads. */
     private final Map<String, Long> heads = new HashMap<>();
@@ -59,26 +61,36 @@ final class FencedAppends implements WriteTask.EventStatement {
     private final List<Long> before = new ArrayList<>();
     private Set<String> moved = Set.of();
 
-    FencedAppends(Connection connection, RosterCheck roster) throws SQLException {
+    FencedAppends(Connection connection, RosterCheck roster) {
         this.roster = roster;
         this.connection = connection;
-        this.store = connection.prepareStatement(STORE);
-        this.storeOne = connection.prepareStatement(STORE_ONE);
+    }
+
+    /** The statements that a group needs. */
+    private record Parts(boolean addsEntities, boolean hasOneEvent, boolean changesEntries) {
+        String text() {
+            return MemberLock.SHARE
+                    + (addsEntities ? PostgresTables.ADD : "")
+                    + (hasOneEvent ? STORE_ONE : STORE)
+                    + (changesEntries ? "; " + EntryBatch.STORE_IF_APPENDED : "");
+        }
     }
 
     @Override
     public @Nullable AppendResult add(Append append, long[] keyHashes) {
         var expected = append.expectedRevision();
-        if (expected == 0 || append.entries() != null || append.entity().equals(Roster.LOG)) return null;
+        if (append.entity().equals(Roster.LOG)) return null;
         var entity = append.entity();
         var head = heads.get(entity);
         if (head == null) {
             moving.add(entity);
             before.add(expected);
+            if (expected == 0) added.add(entity);
         } else if (head != expected) {
             return null;
         }
         events.add(entity, RecordChecksum.entityBytes(entity), expected, append, keyHashes);
+        entries.add(entity, append.entries());
         heads.put(entity, append.lastRevision());
         return new Appended(append.lastRevision());
     }
@@ -98,6 +110,8 @@ final class FencedAppends implements WriteTask.EventStatement {
             heads.clear();
             moving.clear();
             before.clear();
+            added.clear();
+            entries.clear();
         }
     }
 
@@ -106,46 +120,51 @@ final class FencedAppends implements WriteTask.EventStatement {
         return moved.contains(task.entity());
     }
 
-    /** Returns the entities whose events were stored. Both statements are one transaction. It stores nothing if the roster has changed. */
+    /** Returns the entities whose events were stored. All statements are one transaction. It stores nothing if the roster has changed. */
     private Set<String> store() throws SQLException {
         connection.setAutoCommit(true);
         try {
-            return events.size() == 1 ? storeOne() : storeMany();
+            var parts = new Parts(!added.isEmpty(), events.size() == 1, !entries.isEmpty());
+            var statement = statements.get(parts);
+            if (statement == null) statement = connection.prepareStatement(parts.text());
+            statements.put(parts, statement);
+            bind(statement, parts);
+            statement.execute();
+            // Skips the results of the lock and of the added rows.
+            statement.getMoreResults();
+            if (parts.addsEntities) statement.getMoreResults();
+            PostgresConnections.requireReplicated(statement.getWarnings());
+            if (parts.hasOneEvent) return statement.getUpdateCount() == 1 ? Set.of(moving.get(0)) : Set.of();
+            try (var rows = statement.getResultSet()) {
+                var found = new HashSet<String>();
+                while (rows.next()) found.add(rows.getString(1));
+                return found;
+            }
         } finally {
             connection.setAutoCommit(false);
         }
     }
 
-    private Set<String> storeOne() throws SQLException {
-        storeOne.setString(2, moving.get(0));
-        storeOne.setLong(3, before.get(0));
-        storeOne.setLong(4, roster.listedAt());
-        events.bindFirst(storeOne, 5);
-        execute(storeOne);
-        return storeOne.getUpdateCount() == 1 ? Set.of(moving.get(0)) : Set.of();
-    }
-
-    private Set<String> storeMany() throws SQLException {
-        store.setArray(2, connection.createArrayOf("text", moving.toArray(String[]::new)));
-        store.setArray(3, connection.createArrayOf("int8", before.toArray(Long[]::new)));
-        store.setArray(
-                4,
-                connection.createArrayOf("int8", moving.stream().map(heads::get).toArray(Long[]::new)));
-        store.setLong(5, roster.listedAt());
-        events.bind(connection, store, 6, "text");
-        execute(store);
-        try (var rows = store.getResultSet()) {
-            var found = new HashSet<String>();
-            while (rows.next()) found.add(rows.getString(1));
-            return found;
+    private void bind(PreparedStatement statement, Parts parts) throws SQLException {
+        var next = 1;
+        statement.setLong(next++, roster.member());
+        if (parts.addsEntities)
+            statement.setArray(next++, connection.createArrayOf("text", added.toArray(String[]::new)));
+        if (parts.hasOneEvent) {
+            statement.setString(next++, moving.get(0));
+            statement.setLong(next++, before.get(0));
+            statement.setLong(next++, roster.listedAt());
+            next = events.bindFirst(statement, next);
+        } else {
+            statement.setArray(next++, connection.createArrayOf("text", moving.toArray(String[]::new)));
+            statement.setArray(next++, connection.createArrayOf("int8", before.toArray(Long[]::new)));
+            statement.setArray(
+                    next++,
+                    connection.createArrayOf(
+                            "int8", moving.stream().map(heads::get).toArray(Long[]::new)));
+            statement.setLong(next++, roster.listedAt());
+            next = events.bind(connection, statement, next, "text");
         }
-    }
-
-    /** Skips the result of the lock. */
-    private void execute(PreparedStatement statement) throws SQLException {
-        statement.setLong(1, roster.member());
-        statement.execute();
-        statement.getMoreResults();
-        PostgresConnections.requireReplicated(statement.getWarnings());
+        if (parts.changesEntries) entries.bind(connection, statement, next);
     }
 }

@@ -34,7 +34,7 @@ final class PagedReplay {
             Consumer<StoredEvent> onEvent) {
         this.readers = readers;
         this.entity = entity;
-        this.next = from;
+        this.next = Math.max(1, from);
         this.to = to;
         this.left = max;
         this.onEvent = onEvent;
@@ -46,6 +46,8 @@ final class PagedReplay {
 
     private Page read(PostgresReads reads) throws SQLException {
         var page = new Page();
+        page.events.addAll(reads.allOf(entity, next, Math.min(left, to - next + 1)));
+        if (!page.events.isEmpty()) return page;
         try {
             page.hasMore = reads.replay(entity, next, to, left, page::add);
         } catch (DamagedRecord damage) {

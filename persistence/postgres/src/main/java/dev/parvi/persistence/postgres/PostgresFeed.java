@@ -36,6 +36,14 @@ final class PostgresFeed {
     static final String FIND_LAST =
             "SELECT xact::text::bigint AS label, position FROM event ORDER BY xact DESC, position DESC LIMIT 1";
 
+    /** The horizon in the snapshot of its statement. The parameter has the lower halves of the ids of unrelated transactions. */
+    private static final String HORIZON = "(SELECT pg_snapshot_xmax(now) AS unassigned,"
+            + " coalesce((SELECT running FROM pg_snapshot_xip(now) AS running"
+            + " WHERE running::text::bigint::bit(32)::int <> ALL((SELECT ?::int[])::int[]) ORDER BY running LIMIT 1),"
+            + " pg_snapshot_xmax(now)) AS below FROM pg_current_snapshot() AS now OFFSET 0) AS horizon";
+
+    private static final String FIND_HORIZON = "SELECT below::text::bigint, unassigned::text::bigint";
+
     private static final int FETCH_SIZE = 100;
     private static final int SLICE_BYTE = Long.BYTES - 1;
 
@@ -43,7 +51,7 @@ final class PostgresFeed {
     private final WriterWait delay;
     private final PostgresReads reads;
     private final PreparedStatement findOrigin;
-    private final PreparedStatement findSnapshot;
+    private final PreparedStatement findHorizon;
     private final PreparedStatement findRows;
     private final PreparedStatement findKeys;
     private final PreparedStatement findListed;
@@ -59,8 +67,7 @@ final class PostgresFeed {
         this.delay = delay;
         this.reads = reads;
         findOrigin = connection.prepareStatement(Relabelling.FIND_ORIGIN);
-        findSnapshot = connection.prepareStatement("SELECT pg_snapshot_xmax(now)::text::bigint, running::text::bigint"
-                + " FROM pg_current_snapshot() AS now LEFT JOIN LATERAL pg_snapshot_xip(now) AS running ON true");
+        findHorizon = connection.prepareStatement(FIND_HORIZON + " FROM " + HORIZON);
         findRows = connection.prepareStatement("SELECT event.revision, CASE WHEN wanted THEN event.writer END,"
                 + " CASE WHEN wanted THEN event.record END, event.checksum, id, event.xact::text::bigint, event.position"
                 + " FROM (SELECT * FROM event WHERE (xact, position) > (?::xid8, ?) AND xact < ?::xid8"
@@ -70,13 +77,18 @@ final class PostgresFeed {
                 + ") BETWEEN ? AND ?) AS wanted FROM entity WHERE number = event.entity OFFSET 0) AS entity"
                 + " ORDER BY event.xact, event.position");
         findRows.setFetchSize(FETCH_SIZE);
-        findKeys = connection.prepareStatement("SELECT event.xact::text::bigint, position, id, size"
-                + " FROM (SELECT xact, position, entity, octet_length(record) AS size FROM event"
-                + " WHERE (xact, position) > (?::xid8, ?) AND xact < ?::xid8 ORDER BY xact, position LIMIT " + ROWS_MAX
-                + ") AS event, LATERAL (SELECT id FROM entity WHERE number = event.entity OFFSET 0) AS entity"
-                + " ORDER BY event.xact, event.position");
+        // Parameters in subqueries are hidden from the planner, which would otherwise plan each execution anew.
+        findKeys = connection.prepareStatement(FIND_HORIZON
+                + ", is_more_beyond, event.xact::text::bigint, position, id, size"
+                + " FROM " + HORIZON + " CROSS JOIN (SELECT ?::xid8 AS label, ?::bigint AS place OFFSET 0) AS reached"
+                + " LEFT JOIN LATERAL (SELECT xact >= below AND (xact, position) > (label, place) AS is_more_beyond"
+                + " FROM event ORDER BY xact DESC, position DESC LIMIT 1) AS last ON true"
+                + " LEFT JOIN LATERAL (SELECT xact, position, octet_length(record) AS size,"
+                + " (SELECT id FROM entity WHERE number = event.entity) FROM event"
+                + " WHERE (xact, position) > (label, place) AND xact < below ORDER BY xact, position LIMIT " + ROWS_MAX
+                + ") AS event ON true ORDER BY event.xact, position");
         findListed = connection.prepareStatement("SELECT revision, writer, record, checksum, id"
-                + " FROM unnest(?::bigint[], ?::bigint[]) WITH ORDINALITY AS listed(label, place, n),"
+                + " FROM unnest((SELECT ?::bigint[]), (SELECT ?::bigint[])) WITH ORDINALITY AS listed(label, place, n),"
                 + " LATERAL (SELECT * FROM event WHERE xact = label::text::xid8 AND position = place OFFSET 0) AS event,"
                 + " LATERAL (SELECT id, deleted FROM entity WHERE number = event.entity OFFSET 0) AS entity"
                 + " WHERE revision > deleted ORDER BY n");
@@ -111,27 +123,23 @@ final class PostgresFeed {
     /** Lists the next events of all entities, without their contents. */
     Tail tail(Position from) throws SQLException {
         requireOwnLabels();
-        var first = reads.inTransaction(() -> list(from, Set.of()));
+        var first = list(from, Set.of());
         if (!first.isHeldUp()) return first.toTail(system, 0);
-        var unrelated = unrelated();
-        var second = reads.inTransaction(() -> list(from, unrelated));
+        var second = list(from, unrelated());
         return second.toTail(system, second.isHeldUp() ? delay.millisAt(second.horizon.below) : 0);
     }
 
     private Listing list(Position from, Set<Integer> unrelated) throws SQLException {
-        var horizon = horizon(Position.START, unrelated);
-        var last = lastEvent();
-        var keys = new ArrayList<Key>();
-        if (!last.isAfter(from)) return new Listing(keys, horizon, false);
-        findKeys.setString(1, Long.toString(from.xact));
-        findKeys.setLong(2, from.position);
-        findKeys.setString(3, Long.toString(horizon.below));
+        bind(findKeys, unrelated);
+        findKeys.setString(2, Long.toString(from.xact));
+        findKeys.setLong(3, from.position);
         try (var rows = findKeys.executeQuery()) {
-            while (rows.next())
-                keys.add(new Key(
-                        new Position(rows.getLong(1), rows.getLong(2)), PostgresReads.text(rows, 3), rows.getInt(4)));
+            var listing = new Listing(new ArrayList<>(), Horizon.of(rows), rows.getBoolean(3));
+            for (var hasRow = rows.getString(6) != null; hasRow; hasRow = rows.next())
+                listing.events.add(new Key(
+                        new Position(rows.getLong(4), rows.getLong(5)), PostgresReads.text(rows, 6), rows.getInt(7)));
+            return listing;
         }
-        return new Listing(keys, horizon, last.xact >= horizon.below);
     }
 
     /** Returns the page with the events at these positions, except those that were deleted. */
@@ -175,8 +183,7 @@ final class PostgresFeed {
 
     /** Returns whether the events with this label are below the horizon. */
     boolean hasPassed(long label) throws SQLException {
-        var unrelated = unrelated();
-        return reads.inTransaction(() -> horizon(Position.START, unrelated).below) > label;
+        return horizon(Position.START, unrelated()).below > label;
     }
 
     private Page read(Wanted wanted, Position from, long horizon) throws SQLException {
@@ -238,21 +245,19 @@ final class PostgresFeed {
 
     /** Returns the horizon in the snapshot of the current transaction. */
     private Horizon horizon(Position from, Set<Integer> unrelated) throws SQLException {
-        var horizon = Long.MAX_VALUE;
-        var unassigned = 0L;
-        try (var rows = findSnapshot.executeQuery()) {
-            while (rows.next()) {
-                // This column is the same in all rows.
-                unassigned = rows.getLong(1);
-                if (from.xact > unassigned)
-                    throw new LostCursor(
-                            from.toCursor(system),
-                            url + " is at transaction " + unassigned + ", so it was reset to an earlier state");
-                var running = rows.getLong(2);
-                if (!rows.wasNull() && !unrelated.contains((int) running)) horizon = Math.min(horizon, running);
-            }
+        bind(findHorizon, unrelated);
+        try (var rows = findHorizon.executeQuery()) {
+            var horizon = Horizon.of(rows);
+            if (from.xact > horizon.unassigned)
+                throw new LostCursor(
+                        from.toCursor(system),
+                        url + " is at transaction " + horizon.unassigned + ", so it was reset to an earlier state");
+            return horizon;
         }
-        return new Horizon(Math.min(horizon, unassigned), unassigned);
+    }
+
+    private static void bind(PreparedStatement withHorizon, Set<Integer> unrelated) throws SQLException {
+        withHorizon.setObject(1, unrelated.stream().mapToInt(Integer::intValue).toArray());
     }
 
     /**
@@ -299,7 +304,13 @@ final class PostgresFeed {
      * @param below the lowest id of a writer that may still commit
      * @param unassigned the first transaction id that is not assigned yet
      */
-    private record Horizon(long below, long unassigned) {}
+    private record Horizon(long below, long unassigned) {
+        /** Moves to the first row, and reads it. */
+        static Horizon of(ResultSet rows) throws SQLException {
+            rows.next();
+            return new Horizon(rows.getLong(1), rows.getLong(2));
+        }
+    }
 
     /** @param isMoreBeyond whether further events wait for running transactions */
     private record Listing(List<Key> events, Horizon horizon, boolean isMoreBeyond) {

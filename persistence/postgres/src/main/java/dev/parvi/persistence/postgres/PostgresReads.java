@@ -6,6 +6,7 @@ import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.sql.SqlReads;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,12 +17,11 @@ final class PostgresReads extends SqlReads {
     /** Limits the events in memory. An event may have up to a megabyte. */
     private static final int FETCH_SIZE = 100;
 
-    /** A larger event ends its range, and is left to an ordinary read. */
-    private static final int PREFETCHED_BYTES_MAX = 2_048;
+    /** A larger event seems to be damaged, and is left to an ordinary read. */
+    private static final String SMALL_RECORD = "CASE WHEN octet_length(record) <= 2048 THEN record END";
 
     private static final String PREFETCH =
-            "SELECT wanted.n, found.writer, CASE WHEN octet_length(found.record) <= " + PREFETCHED_BYTES_MAX
-                    + " THEN found.record END, found.checksum, found.revision"
+            "SELECT wanted.n, found.writer, " + SMALL_RECORD + ", found.checksum, found.revision"
                     + " FROM unnest(?::text[], ?::bigint[], ?::int[]) WITH ORDINALITY AS wanted(id, first, max, n),"
                     + " LATERAL (SELECT number, CASE wanted.first WHEN 0 THEN head ELSE wanted.first END AS first, deleted FROM entity WHERE id = wanted.id LIMIT 1) AS log,"
                     + " LATERAL (SELECT revision, writer, record, checksum FROM event WHERE entity = log.number AND revision >= greatest(log.first, log.deleted + 1)"
@@ -37,6 +37,7 @@ final class PostgresReads extends SqlReads {
 
     private final Connection connection;
     private final PostgresFeed feed;
+    private final PreparedStatement findRange;
 
     PostgresReads(Connection connection, PostgresUrl url, WriterWait delay, boolean verifySnapshots)
             throws SQLException {
@@ -46,6 +47,26 @@ final class PostgresReads extends SqlReads {
         findSnapshots.setFetchSize(1);
         findKeys.setFetchSize(50 * FETCH_SIZE);
         feed = new PostgresFeed(connection, url, delay, this);
+        findRange = connection.prepareStatement("SELECT revision, writer, " + SMALL_RECORD + ", checksum FROM event"
+                + " WHERE entity = (SELECT number FROM entity WHERE id = ? AND deleted < ?)"
+                + " AND revision BETWEEN (SELECT ?::bigint) AND (SELECT ?::bigint) ORDER BY revision");
+    }
+
+    /** Reads a short range of small events in one round trip. Returns none unless it has all, because only a replay can say why. */
+    List<StoredEvent> allOf(String entity, long first, long count) throws SQLException {
+        if (count > FETCH_SIZE) return List.of();
+        findRange.setString(1, entity);
+        findRange.setLong(2, first);
+        findRange.setLong(3, first);
+        findRange.setLong(4, first + count - 1);
+        var found = new ArrayList<StoredEvent>();
+        try (var rows = findRange.executeQuery()) {
+            var entityBytes = RecordChecksum.entityBytes(entity);
+            while (rows.next()) found.add(event(rows, entity, entityBytes, rows.getLong(1)));
+        } catch (DamagedRecord largeOrDamaged) {
+            return List.of();
+        }
+        return found.size() == count ? found : List.of();
     }
 
     List<List<StoredEvent>> prefetch(List<DeliveryStore.Range> ranges) throws SQLException {

@@ -33,6 +33,9 @@ final class PostgresTables implements SqlTables {
     /** All writers lock rows in this order, which prevents deadlocks. */
     static final String LOCK_ORDER = " ORDER BY id COLLATE \"C\"";
 
+    /** All writers add rows in the order of their ids too, and before they lock any. */
+    static final String ADD = "INSERT INTO entity(id) SELECT unnest(?::text[]) ON CONFLICT (id) DO NOTHING; ";
+
     private static final String LOCK =
             "SELECT number, id, head, deleted FROM entity WHERE id = ANY(?)" + LOCK_ORDER + " FOR UPDATE";
 
@@ -50,7 +53,8 @@ final class PostgresTables implements SqlTables {
     private final PreparedStatement rememberDeletion;
     private final SqlSnapshots snapshots;
     private final SqlTimers timers;
-    private final EntryBatch entries;
+    private final PreparedStatement storeEntries;
+    private final EntryBatch entries = new EntryBatch();
     private final DeletionBatch deletions;
     private final Map<String, Row> rows = new HashMap<>();
     private boolean inDoubt;
@@ -65,8 +69,7 @@ final class PostgresTables implements SqlTables {
         appends = new FencedAppends(connection, roster);
         lock = connection.prepareStatement(BEGIN + LOCK);
         // Several statements in one round trip. The last sees the rows that the insert has waited for.
-        addAndLock = connection.prepareStatement(
-                BEGIN + "INSERT INTO entity(id) SELECT unnest(?::text[]) ON CONFLICT (id) DO NOTHING; " + LOCK);
+        addAndLock = connection.prepareStatement(BEGIN + ADD + LOCK);
         findEvents = connection.prepareStatement(
                 "SELECT writer, record FROM event WHERE entity = ? AND revision BETWEEN ? AND ? ORDER BY revision");
         deleteEvents = connection.prepareStatement(
@@ -76,12 +79,12 @@ final class PostgresTables implements SqlTables {
         rememberDeletion = connection.prepareStatement("UPDATE entity SET deleted = ?, head = ? WHERE number = ?");
         snapshots = new SqlSnapshots(connection);
         timers = new SqlTimers(connection);
-        entries = new EntryBatch(connection);
+        storeEntries = connection.prepareStatement(EntryBatch.STORE);
         deletions = new DeletionBatch(connection);
     }
 
     /**
-     * Adds missing entities and locks the rows of the group's entities. All writers add rows in the same order too.
+     * Adds missing entities and locks the rows of the group's entities.
      *
      * @param inDoubt whether an earlier transaction may have stored the group
      */
@@ -136,7 +139,7 @@ final class PostgresTables implements SqlTables {
             wrote = true;
             if (append.entity().equals(Roster.LOG)) MemberLock.takeFromRemoved(connection, append);
             batch.add(row, append, keyHashes);
-            entries.add(row.number, append.entries());
+            entries.add(append.entity(), append.entries());
             return new Appended(row.head);
         }
         if (row.head < append.lastRevision()) return new Fenced(row.head);
@@ -215,14 +218,18 @@ final class PostgresTables implements SqlTables {
         var row = rows.get(entity);
         if (row == null || row.head != revision) return false;
         wrote = true;
-        entries.add(row.number, current);
+        entries.add(entity, current);
         return true;
     }
 
     /** Stores the gathered events, entries and removals. */
     void flush() throws SQLException {
         batch.flush();
-        entries.flush();
+        if (!entries.isEmpty()) {
+            entries.bind(connection, storeEntries, 1);
+            storeEntries.executeUpdate();
+            entries.clear();
+        }
         deletions.flush();
     }
 

@@ -6,7 +6,7 @@
  *
  * <p>A write takes this path: {@code SqlStore} adds a {@code WriteTask} to the bounded {@code WriteQueue}. An entity always uses the
  * same lane, and each lane has one {@code PostgresWriter} with one connection. The writer takes the waiting tasks and stores them in one
- * round trip if all are appends to existing entities ({@code FencedAppends}), and otherwise in three: lock and read, write, commit. Reads use
+ * round trip if all are appends ({@code FencedAppends}), and otherwise in three: lock and read, write, commit. Reads use
  * separate threads and connections ({@code PostgresReader}).
  *
  * <p>If the answer to a commit was lost, the writer repeats the group on a new connection. The locks make it wait for the old transaction.

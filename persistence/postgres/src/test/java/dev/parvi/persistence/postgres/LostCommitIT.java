@@ -89,7 +89,7 @@ final class LostCommitIT {
         assertThat(new StoreClient(store).records("a")).containsExactly("one");
         proxy.next(Fault.LOSE_COMMIT);
         assertThat(get(store.append(appendOf("b", 0, "", "one")))).isEqualTo(new Appended(1));
-        // Appends to existing entities use another statement.
+        // Appends to existing entities need no statement that adds them.
         proxy.next(Fault.LOSE_ANSWER);
         assertThat(failureOf(store.append(appendOf("b", 1, "", "two")))).isInstanceOf(OutcomeUnknown.class);
         assertThat(new StoreClient(store).records("b")).containsExactly("one", "two");

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.DamagedRecord;
@@ -22,12 +23,14 @@ import dev.parvi.persistence.RemovedMember;
 import dev.parvi.persistence.SqlStoreConformance;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.UnusableStore;
+import dev.parvi.servers.TestLimits;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -51,6 +54,32 @@ final class PostgresStoreIT extends SqlStoreConformance {
 
         var overtaken = store.replay("a", 1, 10, 10, event -> get(store.deleteTo("a", 7)));
         assertThat(failureOf(overtaken)).isInstanceOf(NotServing.class);
+    }
+
+    @Test
+    void an_append_that_waits_for_a_lock_replaces_the_entries_that_its_holder_has_stored() throws SQLException {
+        var config = Stores.emptied(server, "waiting");
+        var entry = new ListEntry(1, ByteString.copyFromUtf8("new"));
+        try (var own = EventStore.open(config);
+                var holder = server.connect();
+                var statement = holder.createStatement()) {
+            new StoreClient(own).append("a", 0, "w", "one");
+            holder.setAutoCommit(false);
+            statement.execute("SELECT FROM waiting.entity FOR UPDATE;"
+                    + " INSERT INTO waiting.list_entry SELECT 1, number, 'old' FROM waiting.entity");
+            var record = new EventStore.Record(ByteString.copyFromUtf8("two"), "", Set.of(entry));
+            var appended = own.append(new EventStore.Append("a", 1, "w", List.of(record)));
+            await().atMost(TestLimits.WAIT_MAX).until(() -> {
+                try (var waiting = statement.executeQuery("SELECT FROM pg_locks WHERE NOT granted"
+                        + " AND pg_backend_pid() = ANY(pg_blocking_pids(pid))")) {
+                    return waiting.next();
+                }
+            });
+            holder.commit();
+
+            assertThat(get(appended)).isEqualTo(new Appended(2));
+            assertThat(get(own.lists().orElseThrow().of("a"))).containsExactly(entry);
+        }
     }
 
     @Test
