@@ -111,9 +111,10 @@ final class FoundFaultsTest {
                 .at(1_000, script::deleteOrder)
                 .at(60_000, () -> {
                     var steps = script.cluster().disk().remaining(DataKind.STEPS.logOf("steps", "order/o"));
+                    // The second entry is the fence of the purge.
                     assertThat(steps)
                             .extracting(entry -> entry.event().getOutcome().getIdempotencyKey())
-                            .containsExactly("3");
+                            .containsExactly("3", "3s");
                 }));
     }
 
