@@ -47,8 +47,8 @@ class SpringDocTest {
     void the_command_reads_a_jar_of_boot_4(@TempDir Path folder) throws IOException {
         var project = copy(folder.resolve("shop"));
         var pom = Files.readString(project.resolve("pom.xml"));
-        var checked = verify(
-                project, pom, FirstServiceDocTest.install(folder.resolve("artifacts")), "-Dit.test=ReleaseIT");
+        var checked =
+                verify(project, pom, FirstServiceDocTest.install(folder.resolve("artifacts")), "-Dit.test=ReleaseIT");
         assertThat(checked.output()).containsPattern(CHECKED);
     }
 

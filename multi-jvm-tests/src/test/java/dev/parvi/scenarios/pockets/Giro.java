@@ -21,8 +21,9 @@ public final class Giro extends GiroProcess {
     @Override
     protected Nothing run(GiroRequest request, ProcessContext process) {
         if (isSecondRelease && process.isAfter("fee")) move(request.getFrom(), "fee-" + process.id(), 1, process);
-        if (request.getAmount() > LIMIT)
-            awaitApprove(process, Duration.ofDays(1)).orElseThrow();
+        if (request.getAmount() > LIMIT
+                && awaitApprove(process, Duration.ofDays(1)).isEmpty())
+            throw new IllegalStateException("the test approves each large amount");
         move(request.getFrom(), request.getTo(), request.getAmount(), process);
         return Nothing.getDefaultInstance();
     }
