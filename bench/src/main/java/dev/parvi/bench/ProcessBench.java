@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +39,16 @@ final class ProcessBench implements Callable<Integer> {
             description = "Visited entities and sleeping processes (default: ${DEFAULT-VALUE}).")
     private int count;
 
+    @Option(
+            names = "--calls",
+            split = ",",
+            defaultValue = "100,1000",
+            description = "The calls of the long processes (default: ${DEFAULT-VALUE}).")
+    private List<Integer> lengths = List.of();
+
+    @Option(names = "--json", paramLabel = "FILE", description = "Write the results to this file as JSON.")
+    private @Nullable Path json;
+
     private final Report report = new Report();
 
     @Override
@@ -51,6 +63,7 @@ final class ProcessBench implements Callable<Integer> {
                         jvm, folder.resolve("data"), RetentionBench.settings(started, folder, classes))) {
             node.awaitReady();
             measure(node);
+            if (json != null) Files.writeString(json, report.toJson());
             return 0;
         } finally {
             Bench.delete(folder);
@@ -58,10 +71,14 @@ final class ProcessBench implements Callable<Integer> {
     }
 
     private void measure(MeasuredNode node) {
-        run(node, "warm", "{\"commands\": 1000, \"steps\": 1000, \"sleeps\": 100, \"sleepMillis\": 1}");
+        run(
+                node,
+                "warm",
+                "{\"commands\": N, \"steps\": N, \"sleeps\": N, \"sleepMillis\": 1}"
+                        .replace("N", "" + Collections.max(lengths)));
         for (var kind : List.of("commands", "steps", "sleeps")) {
             var line = Measurement.of(kind + " in a row");
-            for (var calls : List.of(100, 1_000))
+            for (var calls : lengths)
                 line.with(
                         calls + " in s",
                         run(node, kind + calls, "{\"" + kind + "\": " + calls + ", \"sleepMillis\": 1}"));

@@ -18,31 +18,26 @@ import org.jspecify.annotations.Nullable;
  * build has replaced the files. {@link java.util.ServiceLoader} is not used, because it refuses constructors with parameters. Not thread-safe.
  */
 public final class ListedClasses {
+    private final ClassLoader loader;
     private final List<Class<?>> entities;
     private @Nullable List<Class<?>> consumers;
 
-    private ListedClasses(List<Class<?>> entities) {
-        this.entities = entities;
+    private ListedClasses(ClassLoader loader) {
+        this.loader = loader;
+        this.entities = read(Entity.class, loader);
     }
 
     /** Loads the classes of entities without initializing them. Throws {@link StartFailure} that names one that cannot be loaded. */
     public static ListedClasses of(ClassLoader loader) {
-        return new ListedClasses(read(Entity.class, loader));
+        return new ListedClasses(loader);
     }
 
     List<Class<?>> entities() {
         return entities;
     }
 
-    /** Returns the consumers on the class paths of the entities. */
     List<Class<?>> consumers() {
-        if (consumers == null)
-            consumers = entities.stream()
-                    .map(Class::getClassLoader)
-                    .distinct()
-                    .flatMap(loader -> read(EventConsumer.class, loader).stream())
-                    .distinct()
-                    .toList();
+        if (consumers == null) consumers = read(EventConsumer.class, loader);
         return consumers;
     }
 
