@@ -16,7 +16,8 @@ import java.time.Duration;
  * small arrays instead, and only treats several failures in a row as a full heap.
  *
  * <p>Threads that die of an {@link OutOfMemoryError} release some memory, and may leave a node that neither works nor ends. More must
- * therefore be free after such an error. A soft reference reveals it, because the JVM clears all of them before it throws one.
+ * therefore be free after such an error. A soft reference reveals it, because the JVM clears all of them before it throws one. If a thread dies
+ * without the memory to report it, the process ends at once: the node may have lost any of its threads by then.
  */
 final class HeapWatch {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -41,8 +42,19 @@ final class HeapWatch {
     private HeapWatch() {}
 
     static void start() {
+        Thread.setDefaultUncaughtExceptionHandler(HeapWatch::report);
         var sentinel = new SoftReference<>(new Object());
         Daemons.of("parvi-heap", () -> watch(sentinel)).start();
+    }
+
+    /** Prints what the JVM would print. */
+    private static void report(Thread thread, Throwable failure) {
+        try {
+            System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+            failure.printStackTrace(System.err);
+        } catch (OutOfMemoryError full) {
+            terminate();
+        }
     }
 
     private static void watch(SoftReference<Object> sentinel) {
@@ -59,6 +71,10 @@ final class HeapWatch {
                 return;
             }
         }
+        terminate();
+    }
+
+    private static void terminate() {
         try {
             OUTPUT.write(LAST_WORDS);
         } catch (IOException ignored) {

@@ -33,6 +33,30 @@ class HeapWatchIT {
         }
     }
 
+    @Test
+    void the_process_ends_if_a_thread_dies_while_the_heap_is_full() throws InterruptedException {
+        var options = List.of("-Xmx64m", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"));
+        try (var child = ChildJvm.start(folder, options, DyingThread.class)) {
+            assertThat(child.awaitExit(WAIT_MAX)).isEqualTo(StartFailure.Exit.MACHINE.code());
+            assertThat(child.out()).contains("the heap is full");
+        }
+    }
+
+    /** A thread fills the heap and dies of it. All memory is then released at once. */
+    static final class DyingThread {
+        private static Object[] taken = {};
+
+        public static void main(String[] arguments) throws InterruptedException {
+            HeapWatch.start();
+            var thread = new Thread(() -> {
+                while (true) taken = new Object[] {taken};
+            });
+            thread.start();
+            thread.join();
+            taken = null;
+        }
+    }
+
     private ChildJvm start(int releasedPercent, Duration lifetime) {
         var options = List.of("-Xmx64m", "-cp", System.getProperty("java.class.path"));
         return ChildJvm.start(folder, options, Filler.class, "" + releasedPercent, "" + lifetime.toMillis());
