@@ -204,11 +204,11 @@ public final class NodeHistory implements EntityHistory {
     /** Reads a page of the store, and converts its cursors and revisions. */
     private CompletableFuture<Listed> shown(
             EntityType<?, ?> type, String cursor, Function<String, CompletableFuture<Listed>> read) {
-        return served(generation
-                .cursors()
-                .thenCompose(cursors -> read.apply(cursors.stored(cursor))
-                        .thenCompose(page -> shown(type, page.entities())
-                                .thenApply(heads -> new Listed(heads, cursors.shown(page.next()))))));
+        var cursors = generation.cursors();
+        return served(cursors.thenApply(known -> known.stored(cursor)))
+                .thenCompose(read)
+                .thenCompose(page -> served(shown(type, page.entities()))
+                        .thenCombine(cursors, (heads, known) -> new Listed(heads, known.shown(page.next()))));
     }
 
     private CompletableFuture<List<EntityHead>> shown(EntityType<?, ?> type, List<EntityHead> stored) {
