@@ -68,6 +68,9 @@ class WireScenario {
                     assertThat(post(cluster, number, "run", request(number), "Prefer", "respond-async"))
                             .isEqualTo(202);
                     if (number % 8 == 0) post(cluster, number, "approve", "{}");
+                    // Otherwise, a slow store would fall ever further behind.
+                    var earlier = number - WIRES_BETWEEN_FAULTS / 2;
+                    if (earlier >= 0 && earlier % 8 != 4) awaitEnd(cluster, earlier);
                     started.incrementAndGet();
                 }
             });
@@ -138,8 +141,7 @@ class WireScenario {
     private static void requireEnds(TestCluster cluster, int wires) {
         IntStream.range(0, wires).parallel().forEach(number -> {
             if (number % 8 == 4) post(cluster, number, "approve", "{}");
-            var status = NodeApi.eventually()
-                    .until(() -> post(cluster, number, "run", request(number)), each -> each != 202);
+            var status = awaitEnd(cluster, number);
             var moved = isRejected(number) ? 0 : amount(number);
             var fee = api(cluster).balance("fee-w" + number);
             assertThat(fee).as("the fee of " + number).isBetween(0L, isRejected(number) ? 0L : 1L);
@@ -151,6 +153,10 @@ class WireScenario {
                     .as("the payee of " + number)
                     .isEqualTo(moved);
         });
+    }
+
+    private static int awaitEnd(TestCluster cluster, int number) {
+        return NodeApi.eventually().until(() -> post(cluster, number, "run", request(number)), each -> each != 202);
     }
 
     private static NodeApi api(TestCluster cluster) {
