@@ -74,7 +74,7 @@ final class ProcessBench implements Callable<Integer> {
         run(
                 node,
                 "warm",
-                "{\"commands\": N, \"steps\": N, \"sleeps\": N, \"sleepMillis\": 1}"
+                "{\"commands\": N, \"steps\": N, \"sleeps\": 10, \"sleepMillis\": 1}"
                         .replace("N", "" + Collections.max(lengths)));
         for (var kind : List.of("commands", "steps", "sleeps")) {
             var line = Measurement.of(kind + " in a row");
@@ -101,12 +101,12 @@ final class ProcessBench implements Callable<Integer> {
     /** Returns the seconds until its result. */
     private static double run(MeasuredNode node, String id, String tasks) {
         var begun = System.nanoTime();
-        while (post(node, id, tasks, "Request-Timeout", "20") == 202) System.err.println(get(node, id));
+        while (post(node, id, tasks, "Request-Timeout", "8") == 202) System.err.println(get(node, id));
         return (System.nanoTime() - begun) / 1e9;
     }
 
     private static void awaitSleep(MeasuredNode node, String id) {
-        while (!get(node, id, "If-None-Match", "\"1\"", "Prefer", "wait=10").contains("sleep")) continue;
+        while (!get(node, id, "If-None-Match", "\"1\"", "Prefer", "wait=8").contains("sleep")) continue;
     }
 
     private void repeat(String what, IntConsumer request) {
