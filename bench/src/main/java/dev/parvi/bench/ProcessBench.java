@@ -84,10 +84,6 @@ final class ProcessBench implements Callable<Integer> {
                         run(node, kind + calls, "{\"" + kind + "\": " + calls + ", \"sleepMillis\": 1}"));
             System.out.println(report.add(line));
         }
-        repeat("creating entities", n -> node.timed("POST", "/listed/m" + n + "/add", "{\"amount\": 1}"));
-        System.out.println(report.add(Measurement.of("fan-out")
-                .with("entities", count)
-                .with("s", run(node, "all", "{\"visitsAll\": true}"))));
         var sleep = "{\"sleeps\": 1, \"sleepMillis\": 86400000}";
         var begun = System.nanoTime();
         repeat("starting processes", n -> post(node, "s" + n, sleep, "Prefer", "respond-async"));
@@ -96,6 +92,10 @@ final class ProcessBench implements Callable<Integer> {
                 .with("processes", count)
                 .with("s", (System.nanoTime() - begun) / 1e9)
                 .with("heap MB", node.liveBytes() / 1e6)));
+        repeat("creating entities", n -> node.timed("POST", "/listed/m" + n + "/add", "{\"amount\": 1}"));
+        System.out.println(report.add(Measurement.of("fan-out")
+                .with("entities", count)
+                .with("s", run(node, "all", "{\"visitsAll\": true}"))));
     }
 
     /** Returns the seconds until its result. */

@@ -116,7 +116,7 @@ public final class ShardedEntities implements EntityClient {
         var passivation = ClusterShardingSettings.PassivationStrategySettings$.MODULE$
                 .defaults()
                 .withIdleEntityPassivation(settings.passivateAfter())
-                .withActiveEntityLimit(settings.liveEntitiesMax())
+                .withActiveEntityLimit(settings.liveEntitiesMax(entity.type()))
                 .withLeastRecentlyUsedReplacement();
         var sharding = ClusterSharding.get(system);
         return sharding.start(

@@ -3,6 +3,7 @@ package dev.parvi.sharding;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.parvi.entity.CommandPipeline;
+import dev.parvi.entity.EntityType;
 import java.time.Duration;
 
 /**
@@ -30,6 +31,9 @@ public record ShardingSettings(
     /** The key that must have one value in a whole cluster. */
     public static final String SHARDS = PATH + ".shards";
 
+    /** A process is loaded again for its next turn. Those that wait or have ended would otherwise fill the heap. */
+    private static final int LIVE_PROCESSES_MAX = 10_000;
+
     public ShardingSettings {
         requirePositive("shards", shards);
         requirePositive("attempt-timeout", attemptTimeout.toMillis());
@@ -52,6 +56,10 @@ public record ShardingSettings(
                 config.getDuration("quarantine-retry"),
                 config.getDuration("slow-after"),
                 limits(config));
+    }
+
+    int liveEntitiesMax(EntityType<?, ?> type) {
+        return type.isProcess() ? Math.min(liveEntitiesMax, LIVE_PROCESSES_MAX) : liveEntitiesMax;
     }
 
     /** Returns a copy with another maximum length for the replies of entities. */
