@@ -14,7 +14,6 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
-import com.nimbusds.jwt.proc.ExpiredJWTException;
 import dev.parvi.http.signin.NotSignedIn.Reason;
 import java.text.ParseException;
 import java.time.Instant;
@@ -97,9 +96,9 @@ final class JwtVerifier {
     private JWTClaimsSet process(SignedJWT token) {
         try {
             return processor.process(token, null);
-        } catch (ExpiredJWTException expired) {
-            throw new NotSignedIn(Reason.EXPIRED, "it has expired");
         } catch (BadJOSEException | JOSEException invalid) {
+            // Spring Security 6 brings Nimbus 9, which has no class for this failure.
+            if ("Expired JWT".equals(invalid.getMessage())) throw new NotSignedIn(Reason.EXPIRED, "it has expired");
             throw new NotSignedIn(Reason.INVALID, String.valueOf(invalid.getMessage()));
         } catch (RuntimeException malformed) {
             throw new NotSignedIn(Reason.INVALID, "it is malformed: " + malformed);
