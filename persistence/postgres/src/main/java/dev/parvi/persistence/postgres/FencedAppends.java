@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class FencedAppends implements WriteTask.EventStatement {
     private static final String IS_MEMBER = " ? IN (" + RosterCheck.UNCHECKED + ", " + MemberLock.REVISION + ")";
 
+    /** Like {@link PostgresTables}, it adds rows in the order of their ids, and before it locks any. */
+    private static final String ADD =
+            "INSERT INTO entity(id) SELECT unnest(?::text[]) WHERE" + IS_MEMBER + " ON CONFLICT (id) DO NOTHING; ";
+
     /** The positions of an entity's events must have the order of their revisions. */
     private static final String STORE = "WITH moved AS (UPDATE entity SET head = moving.head,"
             + " xact = greatest(xact, pg_current_xact_id())"
@@ -70,7 +74,7 @@ final class FencedAppends implements WriteTask.EventStatement {
     private record Parts(boolean addsEntities, boolean hasOneEvent, boolean changesEntries) {
         String text() {
             return MemberLock.SHARE
-                    + (addsEntities ? PostgresTables.ADD : "")
+                    + (addsEntities ? ADD : "")
                     + (hasOneEvent ? STORE_ONE : STORE)
                     + (changesEntries ? "; " + EntryBatch.STORE_IF_APPENDED : "");
         }
@@ -148,8 +152,10 @@ final class FencedAppends implements WriteTask.EventStatement {
     private void bind(PreparedStatement statement, Parts parts) throws SQLException {
         var next = 1;
         statement.setLong(next++, roster.member());
-        if (parts.addsEntities)
+        if (parts.addsEntities) {
             statement.setArray(next++, connection.createArrayOf("text", added.toArray(String[]::new)));
+            statement.setLong(next++, roster.listedAt());
+        }
         if (parts.hasOneEvent) {
             statement.setString(next++, moving.get(0));
             statement.setLong(next++, before.get(0));

@@ -17,11 +17,11 @@ final class PostgresReads extends SqlReads {
     /** Limits the events in memory. An event may have up to a megabyte. */
     private static final int FETCH_SIZE = 100;
 
-    /** A larger event seems to be damaged, and is left to an ordinary read. */
-    private static final String SMALL_RECORD = "CASE WHEN octet_length(record) <= 2048 THEN record END";
+    /** A larger event is left to an ordinary read. */
+    private static final String IS_SMALL = "octet_length(record) <= 2048";
 
     private static final String PREFETCH =
-            "SELECT wanted.n, found.writer, " + SMALL_RECORD + ", found.checksum, found.revision"
+            "SELECT wanted.n, found.writer, CASE WHEN " + IS_SMALL + " THEN record END, found.checksum, found.revision"
                     + " FROM unnest(?::text[], ?::bigint[], ?::int[]) WITH ORDINALITY AS wanted(id, first, max, n),"
                     + " LATERAL (SELECT number, CASE wanted.first WHEN 0 THEN head ELSE wanted.first END AS first, deleted FROM entity WHERE id = wanted.id LIMIT 1) AS log,"
                     + " LATERAL (SELECT revision, writer, record, checksum FROM event WHERE entity = log.number AND revision >= greatest(log.first, log.deleted + 1)"
@@ -47,9 +47,10 @@ final class PostgresReads extends SqlReads {
         findSnapshots.setFetchSize(1);
         findKeys.setFetchSize(50 * FETCH_SIZE);
         feed = new PostgresFeed(connection, url, delay, this);
-        findRange = connection.prepareStatement("SELECT revision, writer, " + SMALL_RECORD + ", checksum FROM event"
+        findRange = connection.prepareStatement("SELECT revision, writer, record, checksum FROM event"
                 + " WHERE entity = (SELECT number FROM entity WHERE id = ? AND deleted < ?)"
-                + " AND revision BETWEEN (SELECT ?::bigint) AND (SELECT ?::bigint) ORDER BY revision");
+                + " AND revision BETWEEN (SELECT ?::bigint) AND (SELECT ?::bigint) AND " + IS_SMALL
+                + " ORDER BY revision");
     }
 
     /** Reads a short range of small events in one round trip. Returns none unless it has all, because only a replay can say why. */
@@ -63,7 +64,7 @@ final class PostgresReads extends SqlReads {
         try (var rows = findRange.executeQuery()) {
             var entityBytes = RecordChecksum.entityBytes(entity);
             while (rows.next()) found.add(event(rows, entity, entityBytes, rows.getLong(1)));
-        } catch (DamagedRecord largeOrDamaged) {
+        } catch (DamagedRecord damaged) {
             return List.of();
         }
         return found.size() == count ? found : List.of();
@@ -91,11 +92,12 @@ final class PostgresReads extends SqlReads {
             try (var rows = select.executeQuery()) {
                 for (var ended = -1; rows.next(); ) {
                     var n = rows.getInt(1) - 1;
+                    if (rows.getBytes(3) == null) ended = n;
                     if (n == ended) continue;
                     var log = ranges.get(n).log();
                     try {
                         found.get(n).add(event(rows, log, RecordChecksum.entityBytes(log), rows.getLong(5)));
-                    } catch (DamagedRecord largeOrDamaged) {
+                    } catch (DamagedRecord damaged) {
                         ended = n;
                     }
                 }

@@ -33,8 +33,7 @@ final class PostgresTables implements SqlTables {
     /** All writers lock rows in this order, which prevents deadlocks. */
     static final String LOCK_ORDER = " ORDER BY id COLLATE \"C\"";
 
-    /** All writers add rows in the order of their ids too, and before they lock any. */
-    static final String ADD = "INSERT INTO entity(id) SELECT unnest(?::text[]) ON CONFLICT (id) DO NOTHING; ";
+    private static final String ADD = "INSERT INTO entity(id) SELECT unnest(?::text[]) ON CONFLICT (id) DO NOTHING; ";
 
     private static final String LOCK =
             "SELECT number, id, head, deleted FROM entity WHERE id = ANY(?)" + LOCK_ORDER + " FOR UPDATE";
@@ -84,7 +83,7 @@ final class PostgresTables implements SqlTables {
     }
 
     /**
-     * Adds missing entities and locks the rows of the group's entities.
+     * Adds missing entities and locks the rows of the group's entities. All writers add rows in the same order too.
      *
      * @param inDoubt whether an earlier transaction may have stored the group
      */

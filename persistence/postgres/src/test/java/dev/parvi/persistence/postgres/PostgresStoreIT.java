@@ -92,11 +92,16 @@ final class PostgresStoreIT extends SqlStoreConformance {
     }
 
     @Test
-    void a_removed_member_cannot_write() {
-        var config = Stores.freshConfig(server);
+    void a_removed_member_cannot_write() throws SQLException {
+        var config = Stores.emptied(server, "removed");
         try (var node = EventStore.open(config);
-                var successor = EventStore.open(config)) {
+                var successor = EventStore.open(config);
+                var connection = server.connect();
+                var statement = connection.createStatement()) {
             RemovedMember.cannotWrite(node, successor);
+            try (var empty = statement.executeQuery("SELECT FROM removed.entity WHERE head = 0")) {
+                assertThat(empty.next()).isFalse();
+            }
         }
     }
 
