@@ -48,12 +48,13 @@ class HeapWatchIT {
 
         public static void main(String[] arguments) throws InterruptedException {
             HeapWatch.start();
+            var none = taken;
             var thread = new Thread(() -> {
                 while (true) taken = new Object[] {taken};
             });
             thread.start();
             thread.join();
-            taken = null;
+            taken = none;
         }
     }
 
