@@ -3,7 +3,7 @@ package dev.parvi.spring;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.process.DurableProcess;
-import dev.parvi.runtime.code.Application;
+import dev.parvi.runtime.code.ApplicationBeans;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ import org.springframework.util.ReflectionUtils;
  * <p>Like Boot's processing ahead of time, it runs {@code main} until the context is prepared, and reads the definitions of the beans. A bean is
  * created only when it is needed. No node, server, message listener, runner or scheduled method starts.
  */
-public final class StoppedApplication implements Application {
+public final class StoppedApplication implements ApplicationBeans {
     /** The log is that of the command. The database belongs to the release in use, so nothing may migrate it. */
     private static final Map<String, String> PROPERTIES = Map.ofEntries(
             Map.entry("org.springframework.boot.logging.LoggingSystem", "none"),

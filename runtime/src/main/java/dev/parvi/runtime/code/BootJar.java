@@ -80,11 +80,11 @@ final class BootJar extends EntityClassLoader {
      * Passes the beans of the application to the reader, which closes them later. Returns false if the jar has no starter that provides them; it
      * must then list its classes like any other.
      */
-    boolean read(Consumer<Application> reader) {
+    boolean read(Consumer<ApplicationBeans> reader) {
         if (findResource(STARTER.replace('.', '/') + ".class") == null) return false;
         try (var ignored = ContextLoader.of(loadClass(mainClass))) {
-            reader.accept(
-                    (Application) loadClass(STARTER).getConstructor(Class.class).newInstance(loadClass(mainClass)));
+            reader.accept((ApplicationBeans)
+                    loadClass(STARTER).getConstructor(Class.class).newInstance(loadClass(mainClass)));
             return true;
         } catch (StartFailure refused) {
             throw refused;

@@ -38,7 +38,7 @@ public final class UserCode implements AutoCloseable {
     private final Map<String, Object> handlers = new HashMap<>();
     private final Map<String, EventConsumer<?>> created = new HashMap<>();
     private final List<Instances> later = new ArrayList<>();
-    private @Nullable Application application;
+    private @Nullable ApplicationBeans application;
 
     private UserCode(LayeredSettings layers) {
         this.layers = layers;

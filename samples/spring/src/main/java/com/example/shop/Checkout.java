@@ -10,9 +10,9 @@ import org.springframework.stereotype.Component;
 /** A purchase. It ends with a ticket, or with the seats and the money back where they were. */
 @Component
 public final class Checkout extends CheckoutProcess {
-    private final Payments payments;
+    private final PaymentProvider payments;
 
-    public Checkout(Payments payments) {
+    public Checkout(PaymentProvider payments) {
         this.payments = payments;
     }
 

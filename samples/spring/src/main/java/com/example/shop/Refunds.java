@@ -6,9 +6,9 @@ import org.springframework.stereotype.Component;
 /** Returns the price of a ticket that is void. */
 @Component
 public final class Refunds extends TicketConsumer {
-    private final Payments payments;
+    private final PaymentProvider payments;
 
-    public Refunds(Payments payments) {
+    public Refunds(PaymentProvider payments) {
         this.payments = payments;
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class CheckoutTest implements Payments {
+final class CheckoutTest implements PaymentProvider {
     private static final Order TWO_SEATS =
             Order.newBuilder().setConcert("jazz").setSeats(2).build();
 

@@ -9,6 +9,7 @@ import java.lang.ref.Reference;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ends the process when its heap is full. Otherwise, some threads would continue, and the process would seem to be alive. The JVM's option
@@ -47,11 +48,10 @@ final class HeapWatch {
         Daemons.of("parvi-heap", () -> watch(sentinel)).start();
     }
 
-    /** Prints what the JVM would print. */
+    /** The logger is not a constant, because a command sets up the log only later. */
     private static void report(Thread thread, Throwable failure) {
         try {
-            System.err.print("Exception in thread \"" + thread.getName() + "\" ");
-            failure.printStackTrace(System.err);
+            LoggerFactory.getLogger(HeapWatch.class).error("the thread {} has ended", thread.getName(), failure);
         } catch (OutOfMemoryError full) {
             terminate();
         }

@@ -8,7 +8,7 @@ import java.util.List;
  * The code of an application that creates its own instances, for commands that read a store. The starter in the application's jar implements it,
  * and may be of an earlier release than the command. So this interface must not change.
  */
-public interface Application extends AutoCloseable {
+public interface ApplicationBeans extends AutoCloseable {
     /** Returns the entities, also those of processes. It creates no consumer and no process. */
     List<Entity<?, ?>> entities();
 

@@ -1,7 +1,7 @@
 package com.example.shop;
 
 /** The payment provider. It recognises a repetition by its key, and its methods throw {@link dev.parvi.entity.StepFailed} if it declines. */
-public interface Payments {
+public interface PaymentProvider {
     void screen(String key, String buyer);
 
     void charge(String key, String purchase, String buyer, long cents);

@@ -10,10 +10,10 @@ import org.springframework.web.client.RestClient;
 
 /** Calls the provider. A 402 declines a purchase. After any other failure, the step gets another attempt. */
 @Component
-final class HttpPayments implements Payments {
+final class HttpPaymentProvider implements PaymentProvider {
     private final RestClient provider;
 
-    HttpPayments(@Value("${shop.payments}") String url) {
+    HttpPaymentProvider(@Value("${shop.payments}") String url) {
         this.provider = RestClient.create(url);
     }
 
