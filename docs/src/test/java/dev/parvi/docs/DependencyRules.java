@@ -79,7 +79,7 @@ final class DependencyRules {
                             "http",
                             "runtime",
                             "servers")),
-            Map.entry("spring", Set.of("entity", "process", "http", "node", "runtime")),
+            Map.entry("spring", Set.of("entity", "process", "http", "node")),
             Map.entry("samples", Set.of("protobuf", "entity", "process"))));
 
     /** Methods of {@link java.util.concurrent.CompletionStage} that choose the thread of their function themselves. */

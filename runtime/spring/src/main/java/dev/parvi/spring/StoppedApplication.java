@@ -2,8 +2,8 @@ package dev.parvi.spring;
 
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.application.ApplicationBeans;
 import dev.parvi.process.DurableProcess;
-import dev.parvi.runtime.code.ApplicationBeans;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.parvi.runtime.code;
 
+import dev.parvi.entity.application.ApplicationBeans;
 import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;

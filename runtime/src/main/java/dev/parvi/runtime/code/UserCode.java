@@ -4,6 +4,7 @@ import dev.parvi.core.fingerprint.Fingerprint;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.application.ApplicationBeans;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.runtime.config.LayeredSettings;
 import dev.parvi.runtime.config.NodeSettings;

@@ -1,4 +1,4 @@
-package dev.parvi.runtime.code;
+package dev.parvi.entity.application;
 
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
