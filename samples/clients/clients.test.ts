@@ -5,7 +5,7 @@ import { type ServerResponse, createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { Code, ConnectError, createClient } from "@connectrpc/connect";
-import { createConnectTransport, createGrpcTransport, createGrpcWebTransport } from "@connectrpc/connect-node";
+import { compressionGzip, createConnectTransport, createGrpcTransport, createGrpcWebTransport } from "@connectrpc/connect-node";
 import { Client } from "@modelcontextprotocol/sdk/client/index.js";
 import { StdioClientTransport } from "@modelcontextprotocol/sdk/client/stdio.js";
 import { OutcomeUnknownError, connect, newKey } from "@parvi/client";
@@ -94,6 +94,25 @@ test("a watched value follows commands, and the rules follow the token", async (
   assert.deepEqual(seen, ["0", "5", undefined, "permission-denied"]);
 });
 
+test("a watcher learns that a proxy refuses its stream, and long paths get several streams", async () => {
+  const refusing = createServer((_, response) => response.writeHead(401, { "content-type": "text/html" }).end("no"));
+  await new Promise<void>((resolve) => refusing.listen(0, "127.0.0.1", resolve).unref());
+  const refused = connect<paths>({ url: `http://127.0.0.1:${(refusing.address() as AddressInfo).port}` });
+  await assert.rejects(refused.live.until("/account/a", () => true), /has answered \/_live with 401/);
+
+  const parvi = connect<paths>({ url, token: () => teller });
+  const long = Array.from({ length: 450 }, (_, n) => `/account/${encodeURIComponent("ж".repeat(55) + n)}`);
+  assert.equal((await Promise.all(long.map((path) => parvi.live.until(path, () => true)))).length, 450);
+});
+
+test("connect compresses, and sends queries by GET", async () => {
+  const options = { baseUrl: url, httpVersion: "1.1", useHttpGet: true, sendCompression: compressionGzip, compressMinBytes: 0 } as const;
+  const account = createClient(Account, createConnectTransport(options));
+  const headers = { "parvi-id": "packed", authorization: `Bearer ${teller}` };
+  await account.deposit({ amount: 5n }, { headers });
+  assert.equal((await account.get({}, { headers })).balance, 5n);
+});
+
 test("the functions of hey-api have types and a stream", async () => {
   const shared = { baseUrl: url, headers: { Authorization: `Bearer ${teller}` } };
   const { data } = await accountDeposit({ ...shared, path: { id: "hey" }, body: { amount: "5" } });
@@ -121,7 +140,7 @@ for (const useBinaryFormat of [true, false])
       const codeOf = (call: Promise<unknown>) => call.then(() => "ok", (why) => Code[ConnectError.from(why).code]);
 
       let revision: string | null = null;
-      const once = { ...as(bob, { "idempotency-key": "k" }), onHeader: (got: Headers) => (revision = got.get("parvi-revision")) };
+      const once = { ...as(teller, { "idempotency-key": "k" }), onHeader: (got: Headers) => (revision = got.get("parvi-revision")) };
       for (let n = 0; n < 2; n++) assert.equal((await account.deposit({ amount: 5n }, once)).balance, 5n);
       assert.equal(revision, "1");
 
@@ -131,7 +150,7 @@ for (const useBinaryFormat of [true, false])
         ...["PermissionDenied", "PermissionDenied"],
         ...["Unauthenticated", "Unauthenticated"],
       ]);
-      const invalid = await account.deposit({}, as(bob)).then(() => undefined, ConnectError.from);
+      const invalid = await account.deposit({}, as(teller)).then(() => undefined, ConnectError.from);
       assert.deepEqual(
         invalid?.details.map((detail) => "type" in detail && detail.type),
         ["google.rpc.ErrorInfo", "google.rpc.BadRequest"],
@@ -152,7 +171,7 @@ for (const useBinaryFormat of [true, false])
 test("gRPC-Web also has its text form", async () => {
   const response = await fetch(`${url}/bank.v1.Account/Deposit`, {
     method: "POST",
-    headers: { "content-type": "application/grpc-web-text", "parvi-id": "text", authorization: `Bearer ${bob}` },
+    headers: { "content-type": "application/grpc-web-text", "parvi-id": "text", authorization: `Bearer ${teller}` },
     body: btoa("\0\0\0\0\x02\x08\x05"),
   });
 

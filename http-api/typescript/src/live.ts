@@ -1,6 +1,7 @@
 import { type Nodes, type Problem, pause, problemOf } from "./nodes.js";
 
 const PATHS_MAX = 500;
+const CHARACTERS_MAX = 128 * 1024;
 /** Three heartbeats of a node with default settings. */
 const SILENCE_MILLIS = 45_000;
 
@@ -11,7 +12,7 @@ export interface Update<T> {
   problem?: Problem;
 }
 
-const NOTHING: Update<never> = {};
+export const NOTHING: Update<never> = {};
 
 /** The watched paths of a client. They share one stream, which is replaced when they change. */
 export class Live {
@@ -82,8 +83,7 @@ export class Live {
     for (const path of this.updates.keys()) if (!this.listeners.has(path)) this.updates.delete(path);
     this.stream.abort();
     this.stream = new AbortController();
-    for (let from = 0; from < paths.length; from += PATHS_MAX)
-      void this.follow(paths.slice(from, from + PATHS_MAX), this.stream.signal);
+    for (const some of divided(paths)) void this.follow(some, this.stream.signal);
   }
 
   private async follow(paths: string[], signal: AbortSignal): Promise<void> {
@@ -99,8 +99,9 @@ export class Live {
           body: new URLSearchParams(paths.map((path) => ["watch", path])),
           signal: AbortSignal.any([signal, silence.signal]),
         });
-        const problem = await problemOf(response);
-        if (problem && !problem.retryable) for (const watch of paths) this.onData(JSON.stringify({ watch, problem }));
+        const problem = (await problemOf(response)) ?? refusalOf(response);
+        if (problem && (!problem.retryable || problem.code === "no-stream"))
+          for (const watch of paths) this.onData(JSON.stringify({ watch, problem }));
         for await (const line of linesOf(response)) {
           clearTimeout(timer);
           timer = setTimeout(() => silence.abort(), SILENCE_MILLIS);
@@ -130,6 +131,30 @@ export class Live {
     for (const notify of this.listeners.get(path) ?? [])
       queueMicrotask(() => this.listeners.get(path)?.has(notify) && notify());
   }
+}
+
+/** Divides paths among streams, within the limits of a node. */
+function divided(paths: string[]): string[][] {
+  const streams: string[][] = [];
+  let characters = 0;
+  for (const path of paths) {
+    const last = streams.at(-1);
+    characters += path.length;
+    if (last && last.length < PATHS_MAX && characters <= CHARACTERS_MAX) last.push(path);
+    else {
+      streams.push([path]);
+      characters = path.length;
+    }
+  }
+  return streams;
+}
+
+/** Returns the problem if another server, such as a proxy, has responded in place of a stream. */
+function refusalOf({ ok, status, headers }: Response): Problem | undefined {
+  const type = headers.get("Content-Type") ?? "no content type";
+  if (ok && type.startsWith("text/event-stream")) return undefined;
+  const detail = `a server in front of the nodes has answered /_live with ${status} and ${type}`;
+  return { status, code: "no-stream", detail, retryable: status >= 500 || status === 408 || status === 429 };
 }
 
 /** Safari cannot iterate over a stream. */

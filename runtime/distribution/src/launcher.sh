@@ -26,9 +26,65 @@ find_java() {
   fi
 }
 
+# The limit of the container, as a quota and its period, in either version of cgroups.
+has_less_than_a_core() {
+  # shellcheck disable=SC2046
+  set -- $(cat /sys/fs/cgroup/cpu.max /sys/fs/cgroup/cpu/cpu.cfs_quota_us /sys/fs/cgroup/cpu/cpu.cfs_period_us 2>/dev/null)
+  [ $# -eq 2 ] && [ "$1" != max ] && [ "$1" -gt 0 ] && [ "$1" -lt "$2" ]
+}
+
+# Cached adapters would be machine code for the processor of the training.
+portable_cache="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching"
+
+# Creates the cache of JDK 25 with the classes and profiles of a node in a cluster of two that runs the samples. Later starts use it.
+train_cache() {
+  if [ $# -gt 0 ]; then
+    say "Usage: parvi train. It takes a minute, and creates a cache with which JDK 25 starts nodes sooner."
+    exit 2
+  elif [ "$java_major" -lt 25 ]; then
+    say "JDK $java_version has no cache to train; that needs JDK 25."
+    return
+  elif [ ! -w "$home" ]; then
+    say "The cache belongs in $home, which this user may not write."
+    exit 3
+  fi
+  folder=$(mktemp -d)
+  cache=$home/classes-$java_version.aot
+  samples=$home/samples
+  [ -d "$samples" ] || samples=$home/training
+  rm -f "$cache"
+  say "training the cache, which takes about a minute"
+  set -- "$home/bin/parvi" run --port 0 --management-port 0 --data "$folder" --entities "$samples" --set parvi.node.formation.nodes=2
+  # The other node ends with its input, which stays open while the trained one runs.
+  env -i PATH="$PATH" JAVA_HOME="$java_home" PARVI_JAVA_OPTS="$portable_cache -XX:AOTCacheOutput=$folder/cache" \
+    "$@" --set parvi.node.warm-up=15s --stop-when-ready 2>&1 | tee "$folder/log" |
+    env -i PATH="$PATH" JAVA_HOME="$java_home" "$@" --stop-with-parent >/dev/null 2>&1 || true
+  if ! [ -s "$folder/cache" ] || ! mv "$folder/cache" "$cache"; then
+    tail -n 20 "$folder/log" >&2
+    say "The cache could not be created."
+    exit 3
+  fi
+  chmod 644 "$cache"
+  rm -rf "$folder"
+}
+
+# Whether the user has set an option of the JVM that matches one of these texts.
+has_option() {
+  for option in "$@"; do
+    case "${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${PARVI_JAVA_OPTS:-}" in *"$option"*) return 0 ;; esac
+  done
+  return 1
+}
+
 # Replaces this shell with the command. PARVI_JAVA_OPTS is passed to the JVM, for example -Xmx2g. PARVI_CLASS_PATH is put behind the class
 # path, for what an agent needs. PARVI_CONNECTORS names the connectors to load, such as kafka.
 start() {
+  command=${1:-}
+  if [ "$command" = train ]; then
+    shift
+    train_cache "$@"
+    exit
+  fi
   main=dev.parvi.runtime.command.Parvi
   class_path=$(printf '%s:' "$home"/lib/*.jar)
   if [ "${1:-}" = drill ]; then
@@ -55,12 +111,21 @@ start() {
   set -- -cp "$class_path${PARVI_CLASS_PATH:-}" "$main" "$@"
   # Most objects end with their command or stay for long: copying them more than once would make the collector's pauses longer. Each pause
   # scans the entities that have changed: scanning them between pauses too would take a tenth of the processor time.
+  # Less inlining and less profiling while the compiler is behind nearly halve the time until a node has its rate.
   # shellcheck disable=SC2086
   set -- -Dparvi.samples="$home/samples" -XX:MaxGCPauseMillis=10 -XX:MaxTenuringThreshold=0 -XX:G1RSetUpdatingPauseTimePercent=90 \
-    ${PARVI_JAVA_OPTS:-} "$@"
+    -XX:FreqInlineSize=100 -XX:InlineSmallCode=800 -XX:Tier3DelayOn=2 -XX:Tier3DelayOff=1 ${PARVI_JAVA_OPTS:-} "$@"
   ! grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled || set -- -XX:+UseTransparentHugePages "$@"
-  [ ! -s "$home/classes-$java_version.jsa" ] ||
+  if [ -s "$home/classes-$java_version.aot" ] && ! has_option -Xshare SharedArchiveFile ArchiveClassesAtExit -XX:AOT; then
+    # shellcheck disable=SC2086
+    set -- $portable_cache -XX:AOTCache="$home/classes-$java_version.aot" '-Xlog:aot*=off' "$@"
+  elif [ -s "$home/classes-$java_version.jsa" ]; then
     set -- -XX:SharedArchiveFile="$home/classes-$java_version.jsa" -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off "$@"
+  fi
+  # The optimising compiler doubles the rate, but takes a minute of processor time.
+  if { [ "$command" = dev ] || has_less_than_a_core; } && ! has_option Tiered; then set -- -XX:TieredStopAtLevel=1 "$@"; fi
+  # Up to JDK 24, the counters of jstat would wake the JVM twenty times a second.
+  [ "$java_major" -ge 25 ] || set -- -XX:PerfDataSamplingInterval=1000 "$@"
   [ "$java_major" -lt 24 ] || set -- --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED "$@"
   if [ -t 1 ]; then terminal=true; else terminal=false; fi
   exec "$java" -Dparvi.terminal=$terminal "$@"

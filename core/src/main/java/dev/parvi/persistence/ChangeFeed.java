@@ -23,6 +23,11 @@ public interface ChangeFeed {
     /** Returns a cursor from which the feed contains every event that is acknowledged from now on. */
     CompletableFuture<String> feedEnd();
 
+    /** Returns a text that differs from an earlier one if any log has got events since. It is empty if the store cannot find that out cheaply at the moment. */
+    default CompletableFuture<String> changeMark() {
+        return CompletableFuture.completedFuture("");
+    }
+
     /** Returns whether the feed usually contains an event as soon as it is acknowledged. */
     default boolean isFeedPrompt() {
         return true;

@@ -22,6 +22,19 @@ public interface EventLog {
      */
     CompletableFuture<AppendResult> append(Append append);
 
+    /** Returns whether an append can have {@linkplain Append#companions companions}. */
+    default boolean appendsTogether() {
+        return false;
+    }
+
+    /**
+     * Returns whether an append of a node that was removed can still follow the head that {@code recover} has returned. It cannot if the store
+     * reads the roster in the transaction of each append.
+     */
+    default boolean mayGetLateAppend(String entity) {
+        return false;
+    }
+
     /** Returns the limits of one append. Larger ones are refused, so callers should divide them where possible. */
     default AppendLimits appendLimits() {
         return AppendLimits.NONE;
@@ -78,9 +91,17 @@ public interface EventLog {
      *
      * @param expectedRevision the head that the writer expects; the first record gets the next revision
      * @param writer identifies one incarnation of the entity, which distinguishes a retry from another writer
+     * @param companions appends to other logs, one for each, that are stored in the same transaction. If any of them is fenced, so is this one
      */
-    record Append(String entity, long expectedRevision, String writer, List<Record> records) {
+    record Append(String entity, long expectedRevision, String writer, List<Record> records, List<Append> companions) {
+
+        /** Creates an append without companions. */
+        public Append(String entity, long expectedRevision, String writer, List<Record> records) {
+            this(entity, expectedRevision, writer, records, List.of());
+        }
+
         public Append {
+            companions = List.copyOf(companions);
             records = List.copyOf(records);
             if (records.isEmpty()) throw new IllegalArgumentException("an append to " + entity + " without events");
             if (expectedRevision < 0)
@@ -105,6 +126,7 @@ public interface EventLog {
         public long sizeBytes() {
             var sum = 128L + entity.length();
             for (var record : records) sum += record.sizeBytes();
+            for (var companion : companions) sum += companion.sizeBytes();
             return sum;
         }
     }
@@ -134,8 +156,17 @@ public interface EventLog {
         }
     }
 
-    /** Nothing was stored: the head was {@code headRevision}, because another writer has appended events. */
+    /** Nothing was stored: the head was {@code headRevision}, and another writer has appended to this log or to that of a companion. */
     record Fenced(long headRevision) implements AppendResult {
+
+        /** Returns the reason for a log or a caller. */
+        public String describe(Append append) {
+            return headRevision == append.expectedRevision()
+                    ? "another attempt of the delivery has stored its step or outcome first, and repeats the command"
+                    : "fence lost: " + append.entity() + " expected revision " + append.expectedRevision()
+                            + " and found " + headRevision;
+        }
+
         @Override
         public <T> T fold(Function<Appended, T> onAppended, Function<Fenced, T> onFenced) {
             return onFenced.apply(this);

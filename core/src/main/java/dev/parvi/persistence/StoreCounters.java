@@ -61,12 +61,12 @@ public final class StoreCounters {
         // slower ones read what the others have written and continue.
         if (!DataKind.isEntity(append.entity())) return;
         fenced.increment();
+        // Only a companion has lost, which a slow delivery causes without a second owner.
+        if (lost.headRevision() == append.expectedRevision()) return;
         LoggerFactory.getLogger(EventStore.class)
                 .warn(
-                        "fence lost: {} expected revision {} and found {}; another writer has appended events, and nothing was stored for writer {}",
-                        append.entity(),
-                        append.expectedRevision(),
-                        lost.headRevision(),
+                        "{}; another writer has appended events, and nothing was stored for writer {}",
+                        lost.describe(append),
                         append.writer());
     }
 }

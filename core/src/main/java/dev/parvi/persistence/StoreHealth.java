@@ -1,6 +1,8 @@
 package dev.parvi.persistence;
 
+import dev.parvi.protobuf.Risk;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Reports the work and the failure of a store. A part of the {@link EventStore}. */
@@ -10,6 +12,12 @@ public interface StoreHealth {
 
     /** Returns why the store has stopped permanently, or empty if it works. It needs an operator and a new process. */
     Optional<String> failure();
+
+    /** Tests whether the store is set up to keep what it has acknowledged. Blocks. The default describes a store in memory. */
+    default List<Risk> risks() {
+        return List.of(RiskKind.UNSYNCED_COMMITS.found(
+                "the store is in memory: the end of the node loses everything", "Set parvi.persistence.store."));
+    }
 
     /**
      * Counters since the store was opened, and two gauges.

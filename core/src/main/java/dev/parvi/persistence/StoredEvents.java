@@ -3,6 +3,7 @@ package dev.parvi.persistence;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.MessageBytes;
@@ -12,6 +13,7 @@ import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.JournalRecord;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes stored events. */
@@ -77,5 +79,11 @@ public final class StoredEvents {
         } catch (InvalidProtocolBufferException newer) {
             return null;
         }
+    }
+
+    /** Returns the append that stores these events. */
+    public static EventLog.Append toAppend(LogAppend append, String writer, List<EventLog.Append> companions) {
+        var records = append.events().stream().map(StoredEvents::toRecord).toList();
+        return new EventLog.Append(append.log(), append.expectedHead(), writer, records, companions);
     }
 }

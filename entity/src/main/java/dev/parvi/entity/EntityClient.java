@@ -1,6 +1,7 @@
 package dev.parvi.entity;
 
 import com.google.protobuf.Message;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -28,5 +29,15 @@ public interface EntityClient {
      */
     default CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
         throw new UnsupportedOperationException("this client has no lists");
+    }
+
+    /**
+     * Adds up the entities of a list, and fails like {@link #list}.
+     *
+     * @param groupBy empty for no groups
+     */
+    default CompletableFuture<ListQuery.Sums> totals(ListQuery.Request request, String groupBy, List<String> sums) {
+        throw new UnsupportedOperationException(
+                "this client has no totals: in a consumer, process or handler, keep them in an entity");
     }
 }

@@ -1,5 +1,6 @@
 package dev.parvi.entity;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.parvi.entity.util.EntityName;
 import java.time.Instant;
@@ -22,6 +23,7 @@ import java.util.List;
  * @param roles those of the principal
  * @param causeKey names the events of a consumer's command in place of the idempotency key, which differs if a restore has lost the cause and
  *     that is repeated. Empty for other commands
+ * @param step what a consumer records about the command, if the receiver stores that with the outcome. Applications leave it empty
  */
 public record EntityCommand(
         EntityType<?, ?> type,
@@ -38,7 +40,8 @@ public record EntityCommand(
         Origin origin,
         Instant keyTime,
         List<String> roles,
-        String causeKey) {
+        String causeKey,
+        ByteString step) {
     /** Accepts the command at any revision. */
     public static final long ANY_REVISION = -1;
 
@@ -55,6 +58,42 @@ public record EntityCommand(
      */
     @Deprecated
     public static final String MADE_KEY_PREFIX = GENERATED_KEY_PREFIX;
+
+    /** Creates a command without a step. */
+    public EntityCommand(
+            EntityType<?, ?> type,
+            String id,
+            EntityType.Method method,
+            Message request,
+            String idempotencyKey,
+            boolean keyIsFresh,
+            long expectedRevision,
+            Instant deadline,
+            String principal,
+            String trace,
+            Instant notBefore,
+            Origin origin,
+            Instant keyTime,
+            List<String> roles,
+            String causeKey) {
+        this(
+                type,
+                id,
+                method,
+                request,
+                idempotencyKey,
+                keyIsFresh,
+                expectedRevision,
+                deadline,
+                principal,
+                trace,
+                notBefore,
+                origin,
+                keyTime,
+                roles,
+                causeKey,
+                ByteString.EMPTY);
+    }
 
     /** Creates a command whose events are named by its idempotency key. */
     public EntityCommand(
@@ -211,6 +250,14 @@ public record EntityCommand(
     }
 
     public EntityCommand withCauseKey(String key) {
+        return copy(key, step);
+    }
+
+    public EntityCommand withStep(ByteString carried) {
+        return copy(causeKey, carried);
+    }
+
+    private EntityCommand copy(String cause, ByteString carried) {
         return new EntityCommand(
                 type,
                 id,
@@ -226,7 +273,8 @@ public record EntityCommand(
                 origin,
                 keyTime,
                 roles,
-                key);
+                cause,
+                carried);
     }
 
     /** Returns another query of the same caller to the same entity, at any revision. */
@@ -269,6 +317,7 @@ public record EntityCommand(
                 sender,
                 ofKey,
                 ofPrincipal,
-                causeKey);
+                causeKey,
+                step);
     }
 }

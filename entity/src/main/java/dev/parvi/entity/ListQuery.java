@@ -1,11 +1,21 @@
 package dev.parvi.entity;
 
+import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Futures;
+import dev.parvi.entity.util.RecordedClient;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A list of the entities of a type, by indexed fields of their states: {@code DriverClient.of(context).list().where("free", true).ids()}. It
@@ -15,6 +25,7 @@ public final class ListQuery {
     private static final int PAGE_LIMIT = 100;
     private static final int LIMIT_MAX = 1_000;
     private static final int IDS_MAX = 10_000;
+    private static final int QUERIES_MAX = 16;
 
     /** A consumer records a list in one event. */
     private static final int IDS_BYTES_MAX = 1_000_000;
@@ -88,6 +99,56 @@ public final class ListQuery {
     public CompletableFuture<Page> page(String cursor) {
         return client.list(new Request(request.type, request.conditions, request.orderBy, cursor, request.pageLimit()));
     }
+
+    /**
+     * Returns the reply of each entity of {@link #ids}, by id and in that order: {@code tickets.list().where("buyer", name).with(tickets::get)}.
+     * An entity that is deleted meanwhile is left out, and any other failure fails the result.
+     */
+    public <R> CompletableFuture<Map<String, R>> with(Function<String, CompletableFuture<R>> query) {
+        if (client instanceof EventContext || client instanceof RecordedClient)
+            throw new UnsupportedOperationException("a consumer or process sends a query for each of ids() itself");
+        var replies = new ConcurrentHashMap<String, R>();
+        return ids().thenComposeAsync(
+                        ids -> Futures.atOnce(ids, QUERIES_MAX, id -> ask(id, query, replies))
+                                .thenApplyAsync(done -> inOrder(ids, replies), Runnable::run),
+                        Runnable::run);
+    }
+
+    private static <R> CompletableFuture<Void> ask(
+            String id, Function<String, CompletableFuture<R>> query, Map<String, R> replies) {
+        return query.apply(id)
+                .thenAcceptAsync(reply -> replies.put(id, reply), Runnable::run)
+                .exceptionallyComposeAsync(
+                        failure -> Failures.cause(failure) instanceof Rejection rejection
+                                        && rejection.code() == Rejection.Code.DELETED
+                                ? Futures.done()
+                                : CompletableFuture.failedFuture(failure),
+                        Runnable::run);
+    }
+
+    private static <R> Map<String, R> inOrder(List<String> ids, Map<String, R> replies) {
+        var ordered = new LinkedHashMap<String, R>();
+        for (var id : ids) ordered.compute(id, (same, none) -> replies.get(id));
+        return Collections.unmodifiableMap(ordered);
+    }
+
+    /** Counts all entities that meet the conditions, and adds up these fields. The order and the limit do not apply. */
+    public CompletableFuture<Sums> totals(String... sums) {
+        return client.totals(request, "", List.of(sums));
+    }
+
+    /** Like {@link #totals}, with a group for each value of a field. */
+    public CompletableFuture<Sums> totalsBy(String field, String... sums) {
+        return client.totals(request, field, List.of(sums));
+    }
+
+    /**
+     * The totals of some entities.
+     *
+     * @param sums by the names that the query has given
+     * @param groups in the order of their values, each as in a parameter of a list. That of entities without a value has the key null
+     */
+    public record Sums(long count, Map<String, BigDecimal> sums, Map<@Nullable String, Sums> groups) {}
 
     /** Returns the request that {@link #ids} sends. */
     public Request request() {

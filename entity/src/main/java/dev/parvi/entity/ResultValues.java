@@ -24,7 +24,6 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,6 +88,22 @@ public final class ResultValues {
         return type instanceof Class<?> known
                 ? MethodType.methodType(known).wrap().returnType()
                 : Object.class;
+    }
+
+    /** Encodes what a step has returned. */
+    public static ByteString encodeResult(@Nullable Object returned) {
+        try {
+            return encode(returned).toByteString();
+        } catch (RuntimeException failure) {
+            throw new Unencodable(failure);
+        }
+    }
+
+    /** The code of a step has succeeded, so this is no failed attempt. */
+    public static final class Unencodable extends RuntimeException {
+        private Unencodable(RuntimeException cause) {
+            super("its result cannot be read: " + cause, cause);
+        }
     }
 
     public static Value encode(@Nullable Object value) {
@@ -177,10 +192,10 @@ public final class ResultValues {
         var types = generic.getActualTypeArguments();
         var parts = new ArrayList<@Nullable Object>();
         for (var value : values) parts.add(decode(value, types[parts.size() % types.length]));
-        if (raw == List.class) return Collections.unmodifiableList(parts);
+        if (raw == List.class) return parts;
         var map = new LinkedHashMap<@Nullable Object, @Nullable Object>();
         for (var n = 0; n + 1 < parts.size(); n += 2) map.put(parts.get(n), parts.get(n + 1));
-        return Collections.unmodifiableMap(map);
+        return map;
     }
 
     /** A new component is null, zero or false. If another one is gone at the same time, it may have been renamed, and that value would be wrong. */

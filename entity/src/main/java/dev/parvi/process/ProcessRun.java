@@ -12,6 +12,7 @@ import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.RecordedClient;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
 import dev.parvi.protobuf.ProcessEnded;
@@ -37,7 +38,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** Runs the function of a process for one turn, and then its compensations. It is the context of that function. */
-final class ProcessRun implements ProcessContext {
+final class ProcessRun implements ProcessContext, RecordedClient {
     private final EntityType<?, ?> type;
     private final ProcessState state;
     private final ProcessHost host;

@@ -125,11 +125,10 @@ final class ProcessSteps {
     }
 
     private static ProcessCall outcomeOf(ProcessContext.Step<?> code, String key) throws InterruptedException {
+        Object returned;
         IN_STEP.set(true);
         try (var ignored = ContextLoader.of(code.getClass())) {
-            return ProcessCall.newBuilder()
-                    .setValue(ResultValues.encode(code.run(key)).toByteString())
-                    .build();
+            returned = code.run(key);
         } catch (InterruptedException stopped) {
             throw stopped;
         } catch (Exception failure) {
@@ -140,6 +139,9 @@ final class ProcessSteps {
         } finally {
             IN_STEP.remove();
         }
+        return ProcessCall.newBuilder()
+                .setValue(ResultValues.encodeResult(returned))
+                .build();
     }
 
     /** Only a failure that allows no further attempt has a code. */

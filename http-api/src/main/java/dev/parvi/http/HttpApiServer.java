@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -84,11 +85,12 @@ public final class HttpApiServer {
         var routes = new Routes(types, settings.limits());
         var codecs = Codecs.of(types, settings.limits().depthMax(), PublicView::shows);
         var answers = new Answers(codecs);
-        var admission = new Admission(settings.admission(), system.dispatcher());
+        var retries = new Retries(system, settings.waiting());
+        var admission = new Admission(settings.admission(), system.dispatcher(), retries::afterSweepPause);
         var admissionFilter =
                 new AdmissionFilter(admission, settings.admission().proxies());
         var bodies = new BodyReader(system, settings.limits().bodyBytesMax(), admissionFilter);
-        var retries = new Retries(system, settings.waiting(), admission::sweep);
+
         var pages = new PageRequests(routes, Pages.of(types, settings.toContract()), settings);
         var streams = new EventStreams(
                 history,
@@ -109,8 +111,8 @@ public final class HttpApiServer {
         var lookups =
                 new Lookups(history, streams, calls, lists, live, guarded, settings, answers, admissionFilter, callers);
         var rpcs = new RpcCalls(routes, calls, live, bodies, admissionFilter, callers, settings);
-        var handler =
-                new RequestHandler(routes, pages, lookups, calls, rpcs, bodies, settings, admissionFilter, callers);
+        var handler = new RequestHandler(
+                routes, pages, lookups, calls, rpcs, bodies, settings, admissionFilter, callers, history);
         try {
             return CompletableFuture.completedFuture(
                     new HttpApiServer(bind(system, settings, handler), handler, retries, admission, settings.tls()));
@@ -180,6 +182,11 @@ public final class HttpApiServer {
                 load.queued(),
                 load.limit(),
                 refused);
+    }
+
+    /** Sets what the health service of gRPC reports. The test must not block. Without it, the server is not serving. */
+    public void reportHealth(BooleanSupplier isReady) {
+        handler.reportHealth(isReady);
     }
 
     public TlsSettings tls() {

@@ -79,8 +79,8 @@ public final class LocalClient implements EntityClient, AutoCloseable {
             type.deletion().ifPresent(method -> ofType.put(method, RequestMetrics.of(type.name(), method.name())));
             methods.put(type, ofType);
         }
-        this.admission = new Admission(settings.admission(), system.dispatcher());
-        this.retries = new Retries(system, settings.waiting(), admission::sweep);
+        this.retries = new Retries(system, settings.waiting());
+        this.admission = new Admission(settings.admission(), system.dispatcher(), retries::afterSweepPause);
         var threads = Daemons.numbered("parvi-client");
         var loader = Thread.currentThread().getContextClassLoader();
         this.callbacks = Executors.newCachedThreadPool(work -> {
@@ -126,6 +126,12 @@ public final class LocalClient implements EntityClient, AutoCloseable {
     public CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
         if (isDraining) return CompletableFuture.failedFuture(new NotServing(STOPPED));
         return entities.list(request).whenCompleteAsync((page, failure) -> {}, this::callBack);
+    }
+
+    @Override
+    public CompletableFuture<ListQuery.Sums> totals(ListQuery.Request request, String groupBy, List<String> sums) {
+        if (isDraining) return CompletableFuture.failedFuture(new NotServing(STOPPED));
+        return entities.totals(request, groupBy, sums).whenCompleteAsync((totals, failure) -> {}, this::callBack);
     }
 
     private void requireValid(EntityCommand command) {

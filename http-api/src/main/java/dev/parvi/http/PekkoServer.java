@@ -5,6 +5,7 @@ import dev.parvi.http.exchange.HttpProblem;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.exchange.ProblemKind;
 import dev.parvi.http.responses.Answers;
+import dev.parvi.http.responses.BodyReader;
 import dev.parvi.http.tls.TlsSettings.ClientCertificates;
 import java.util.HashMap;
 import java.util.List;
@@ -61,6 +62,8 @@ final class PekkoServer {
         NEVER_TWICE.forEach(name -> cached.put(name, 0));
         return (ParserSettings) pekko.withHeaderValueCacheLimits(cached)
                 .withMaxUriLength(limits.uriBytesMax())
+                // Node.js sends a body as one chunk.
+                .withMaxChunkSize(Math.max(pekko.maxChunkSize(), BodyReader.framedBytesMax(limits.bodyBytesMax())))
                 .withMaxHeaderValueLength(limits.headerBytesMax())
                 .withMaxHeaderCount(limits.headersMax())
                 .withIncludeTlsSessionInfoHeader(settings.tls().clientCertificates() != ClientCertificates.OFF)

@@ -22,8 +22,10 @@ import dev.parvi.http.routes.LookupRequest;
 import dev.parvi.http.routes.Routes;
 import dev.parvi.http.routes.Target;
 import dev.parvi.http.server.BadHead;
+import dev.parvi.http.streams.EntityHistory;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.apache.pekko.http.scaladsl.model.ErrorInfo;
@@ -61,7 +63,8 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
             BodyReader bodies,
             HttpSettings settings,
             AdmissionFilter admissionFilter,
-            Callers callers) {
+            Callers callers,
+            EntityHistory history) {
         this.routes = routes;
         this.pages = pages;
         this.lookups = lookups;
@@ -71,7 +74,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
         this.admissionFilter = admissionFilter;
         this.callers = callers;
         this.cors = new Cors(settings.cors());
-        this.responses = new ResponseFilter(settings, cors);
+        this.responses = new ResponseFilter(settings, cors, history::placement);
     }
 
     @Override
@@ -125,8 +128,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
 
         var destination = PageRequests.isRoot(request) ? null : routes.find(request);
         if (destination == null) return CompletableFuture.completedFuture(pages.show(request));
-        if (destination instanceof Target target)
-            answer.setMetrics(target.route().metrics());
+        if (destination instanceof Target target) answer.setTarget(target);
 
         return callers.signIn(request, destination, answer).thenCompose(signedIn -> {
             if (destination instanceof Target target) return calls.call(request, target, answer);
@@ -154,12 +156,16 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
                 : discarded.thenApply(done -> response);
     }
 
+    void reportHealth(BooleanSupplier isReady) {
+        rpcs.reportHealth(isReady);
+    }
+
     /**
      * Closes each connection after its next response, and ends all streams. Clients then connect to other nodes without a failed request.
      */
     void closeConnections() {
         responses.closeConnections();
-        rpcs.onLeaving();
+        rpcs.reportHealth(() -> false);
         lookups.endStreams();
     }
 }

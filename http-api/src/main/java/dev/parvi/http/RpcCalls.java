@@ -1,7 +1,5 @@
 package dev.parvi.http;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -31,21 +29,20 @@ import dev.parvi.http.routes.TypeRoutes;
 import dev.parvi.http.rpc.RpcEnvelopes;
 import dev.parvi.http.rpc.RpcReflection;
 import dev.parvi.http.rpc.RpcServices;
-import dev.parvi.http.streams.EventStreams;
 import dev.parvi.http.validation.AccessRule;
 import dev.parvi.protobuf.HealthCheckRequest;
 import dev.parvi.protobuf.HealthCheckResponse;
-import dev.parvi.protobuf.LiveUpdate;
 import dev.parvi.protobuf.ReflectionQuestion;
 import dev.parvi.protobuf.WatchPaths;
 import dev.parvi.transcoding.Percent;
-import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.scaladsl.model.HttpEntity;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
 import org.apache.pekko.util.ByteString;
@@ -56,13 +53,16 @@ final class RpcCalls {
     private static final Set<String> REFLECTION =
             Set.of("grpc.reflection.v1.ServerReflection", "grpc.reflection.v1alpha.ServerReflection");
     private static final int QUESTION_BYTES_MAX = 4 << 10;
-    private static final JsonFactory JSON = new JsonFactory();
+    /** Pekko's scheduler refuses delays of several months. */
+    private static final Duration STREAM_MAX = Duration.ofDays(1);
 
     /** Streams end with the node, and with the token of the caller. */
     private static final RpcStatus ENDED =
             RpcStatus.of(HttpProblem.of(ProblemKind.NOT_SERVING, "the stream has ended; call again"));
 
     private final Map<String, Map<String, Method>> services = new HashMap<>();
+    private final Set<String> types = new HashSet<>();
+    private final Set<Method> queries = new HashSet<>();
     private final RpcReflection reflection;
     private final EntityCalls calls;
     private final LiveStreams live;
@@ -70,10 +70,9 @@ final class RpcCalls {
     private final AdmissionFilter admissionFilter;
     private final Callers callers;
     private final HttpSettings settings;
-    private volatile boolean isLeaving;
+    private volatile BooleanSupplier isReady = () -> false;
 
-    /** @param head has the headers of the HTTP API */
-    private record Call(RpcProtocol protocol, HttpRequest head, PendingAnswer answer) {}
+    private record Call(RpcProtocol protocol, HttpRequest request, PendingAnswer answer) {}
 
     private interface Method {
         CompletableFuture<HttpResponse> respond(Call call);
@@ -97,21 +96,29 @@ final class RpcCalls {
                 routes.types().stream().<EntityType<?, ?>>map(TypeRoutes::type).toList());
         for (var type : routes.types()) {
             var methods = new HashMap<String, Method>();
-            type.routes().forEach(route -> methods.put(route.method().name(), call -> entity(route, call)));
+            type.routes().forEach(route -> {
+                Method method = call -> entity(route, call);
+                methods.put(route.method().name(), method);
+                if (route.method().isQuery()) queries.add(method);
+            });
             services.put(type.type().service().getFullName(), methods);
+            types.add(type.type().name());
         }
         services.put(RpcServices.LIVE.getFullName(), Map.of("Watch", this::watch));
         services.put(RpcServices.HEALTH.getFullName(), Map.of("Check", this::check));
         REFLECTION.forEach(name -> services.put(name, Map.of("ServerReflectionInfo", this::reflect)));
     }
 
+    /** A service without a package may have the name of its type. Only calls then have the header with the id. */
     boolean serves(HttpRequest request) {
+        var name = RequestPath.firstSegment(request.uri().path());
         return !Allow.isAsked(request)
-                && services.containsKey(RequestPath.firstSegment(request.uri().path()));
+                && services.containsKey(name)
+                && (!types.contains(name) || request.getHeader(ID).isPresent());
     }
 
-    void onLeaving() {
-        isLeaving = true;
+    void reportHealth(BooleanSupplier readiness) {
+        isReady = readiness;
     }
 
     /** @param hasTrailers whether the connection has HTTP/2 */
@@ -128,19 +135,25 @@ final class RpcCalls {
         if (method == null)
             throw Refusal.of(
                     ProblemKind.UNKNOWN_METHOD, path.get(0) + " has only " + TypeRoutes.list(methods.keySet()));
-        if (!Allow.COMMAND.fits(request)) throw Allow.COMMAND.refusal(request, "an rpc", "");
+        var allow = queries.contains(method) ? Allow.QUERY : Allow.COMMAND;
+        if (!allow.fits(request)) throw allow.refusal(request, "this rpc", "");
         if (protocol.kind() == RpcProtocol.Kind.GRPC && !hasTrailers)
             throw Refusal.of(ProblemKind.UNSUPPORTED_MEDIA_TYPE, "gRPC has a port of its own: parvi.http.grpc-port");
-        return method.respond(
-                new Call(protocol, protocol.toHead(request, settings.waiting().requestTimeoutMax()), answer));
+        return method.respond(new Call(protocol, request, answer));
     }
 
     private CompletableFuture<HttpResponse> entity(MethodRoute route, Call call) {
         call.answer.setMetrics(route.metrics());
-        var target = Target.of(idOf(call.head), route);
-        return callers.signIn(call.head, target, call.answer)
-                .thenCompose(caller -> read(call))
-                .thenCompose(request -> calls.call(request, target, call.answer));
+        var target = Target.of(idOf(call.request), route);
+        return callers.signIn(call.request, target, call.answer).thenCompose(caller -> {
+            var head = RpcProtocol.headOf(call.request, settings);
+            return calls.call(
+                    target,
+                    head,
+                    call.protocol.format(),
+                    call.answer,
+                    () -> call.protocol.message(call.request, head.timeout(), bodies, call.answer));
+        });
     }
 
     private String idOf(HttpRequest head) {
@@ -153,10 +166,10 @@ final class RpcCalls {
         return RequestPath.requireId(id, settings.limits());
     }
 
-    private CompletableFuture<HttpRequest> read(Call call) {
+    private CompletableFuture<byte[]> read(Call call) {
         admissionFilter.requireCapacity();
-        return bodies.read(call.head, RequestHead.of(call.head, settings).timeout(), call.answer)
-                .thenApply(body -> call.protocol.withMessage(call.head, body));
+        var timeout = RpcProtocol.headOf(call.request, settings).timeout();
+        return call.protocol.message(call.request, timeout, bodies, call.answer);
     }
 
     private CompletableFuture<HttpResponse> watch(Call call) {
@@ -165,38 +178,24 @@ final class RpcCalls {
                     ProblemKind.UNSUPPORTED_MEDIA_TYPE,
                     "Content-Type",
                     "a stream needs application/connect+json or application/connect+proto");
-        return callers.signIn(call.head, Routes.LIVE, call.answer)
+        var started = System.nanoTime();
+        var deadline = RpcProtocol.deadlineOf(call.request).filter(time -> time.compareTo(STREAM_MAX) <= 0);
+        return callers.signIn(call.request, Routes.LIVE, call.answer)
                 .thenCompose(caller -> read(call))
                 .thenApply(request -> {
-                    var paths = parse(request, WatchPaths.newBuilder(), call).getWatchList();
-                    var events = live.open(request, paths, call.answer);
-                    if (events.status().isFailure()) return events;
-                    var updates = events.entity().getDataBytes().map(event -> bytesOf(updateOf(event), call));
+                    var updates = live.messages(
+                            call.request,
+                            RpcProtocol.headOf(call.request, settings),
+                            parse(request, WatchPaths.newBuilder(), call).getWatchList(),
+                            update -> bytesOf(update, call),
+                            call.answer);
+                    if (deadline.isEmpty()) return call.protocol.streamed(updates, () -> ENDED);
                     return call.protocol.streamed(
-                            events, updates.mapMaterializedValue(any -> NotUsed.getInstance()), ENDED);
+                            updates.takeWithin(deadline.get()),
+                            () -> System.nanoTime() - started < deadline.get().toNanos()
+                                    ? ENDED
+                                    : RpcStatus.DEADLINE_EXCEEDED);
                 });
-    }
-
-    /** Reads an event of {@link LiveValue.Shown#toFrame}, whose value is its last field. Others become heartbeats. */
-    private static LiveUpdate updateOf(ByteString event) throws IOException {
-        var update = LiveUpdate.newBuilder();
-        if (!EventStreams.hasData(event)) return update.build();
-        var text = event.utf8String();
-        var data = text.substring(text.indexOf('{'), text.lastIndexOf('}'));
-        try (var json = JSON.createParser(data)) {
-            json.nextToken();
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
-                var name = json.currentName();
-                json.nextToken();
-                if (name.equals("watch")) update.setWatch(json.getText());
-                else if (name.equals("revision")) update.setRevision(Long.parseLong(json.getText()));
-                else {
-                    var rest = data.substring((int) json.currentTokenLocation().getCharOffset());
-                    return (name.equals("value") ? update.setValue(rest) : update.setProblem(rest)).build();
-                }
-            }
-        }
-        throw new IllegalStateException("a live value has neither a value nor a problem");
     }
 
     private CompletableFuture<HttpResponse> check(Call call) {
@@ -204,9 +203,9 @@ final class RpcCalls {
             var service = parse(request, HealthCheckRequest.newBuilder(), call).getService();
             if (!service.isEmpty() && !services.containsKey(service))
                 throw Refusal.of(ProblemKind.NOT_FOUND, "there is no such service");
-            var status = isLeaving
-                    ? HealthCheckResponse.ServingStatus.NOT_SERVING
-                    : HealthCheckResponse.ServingStatus.SERVING;
+            var status = isReady.getAsBoolean()
+                    ? HealthCheckResponse.ServingStatus.SERVING
+                    : HealthCheckResponse.ServingStatus.NOT_SERVING;
             return Answers.message(
                     call.protocol.format(),
                     bytesOf(HealthCheckResponse.newBuilder().setStatus(status).build(), call));
@@ -218,30 +217,26 @@ final class RpcCalls {
         if (call.protocol.kind() != RpcProtocol.Kind.GRPC || call.protocol.format() == BodyFormat.JSON)
             throw Refusal.of(ProblemKind.UNSUPPORTED_MEDIA_TYPE, "reflection needs gRPC with binary messages");
         return callers.signIn(
-                        call.head, new Routes.OtherRequest("describe services", AccessRule.SIGNED_IN), call.answer)
+                        call.request, new Routes.OtherRequest("describe services", AccessRule.SIGNED_IN), call.answer)
                 .thenApply(caller -> {
                     admissionFilter.requireCapacity();
-                    var answers = call.head
+                    var answers = call.request
                             .entity()
                             .getDataBytes()
                             .via(RpcEnvelopes.split(QUESTION_BYTES_MAX))
                             .map(envelope -> bytesOf(
                                     reflection.answer(ReflectionQuestion.parseFrom(
-                                            RpcEnvelopes.unwrap(envelope).toArray())),
+                                            call.protocol.inEnvelope(call.request, envelope, bodies, call.answer))),
                                     call))
                             .takeWithin(settings.waiting().requestTimeoutMax());
-                    return call.protocol.streamed(
-                            Answers.message(BodyFormat.PROTOBUF, ByteString.emptyByteString()),
-                            answers.mapMaterializedValue(any -> NotUsed.getInstance()),
-                            RpcStatus.OK);
+                    return call.protocol.streamed(answers, () -> RpcStatus.OK);
                 });
     }
 
-    private static <B extends Message.Builder> B parse(HttpRequest request, B message, Call call) {
-        var bytes = ((HttpEntity.Strict) request.entity()).data();
+    private static <B extends Message.Builder> B parse(byte[] bytes, B message, Call call) {
         try {
-            if (call.protocol.format() != BodyFormat.JSON) message.mergeFrom(bytes.toArray());
-            else if (bytes.nonEmpty()) JsonFormat.parser().merge(bytes.utf8String(), message);
+            if (call.protocol.format() != BodyFormat.JSON) message.mergeFrom(bytes);
+            else if (bytes.length > 0) JsonFormat.parser().merge(new String(bytes, StandardCharsets.UTF_8), message);
             return message;
         } catch (InvalidProtocolBufferException malformed) {
             throw Refusal.of(

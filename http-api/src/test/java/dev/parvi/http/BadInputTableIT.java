@@ -283,7 +283,7 @@ class BadInputTableIT {
                         "a form is only read if",
                         "Content-Type: application/x-www-form-urlencoded"),
                 header("a malformed content type", "Content-Type: ;;;", 415, "ontent"),
-                header("a compressed body", "Content-Encoding: gzip", 415, "Content-Encoding"),
+                header("another compression", "Content-Encoding: br", 415, "Content-Encoding"),
                 header("an Accept that cannot be met", "Accept: text/html", 406, "Accept: replies are written as"),
                 header(
                         "an Accept of nothing",

@@ -151,7 +151,7 @@ class GzipIT {
     }
 
     @Test
-    void a_compressed_body_is_not_unpacked() throws IOException, InterruptedException {
+    void a_compressed_body_is_unpacked_only_up_to_the_limit() throws IOException, InterruptedException {
         var bomb = new ByteArrayOutputStream();
         try (var gzip = new GZIPOutputStream(bomb)) {
             for (var i = 0; i < 64; i++) gzip.write(new byte[1 << 20]);
@@ -161,7 +161,6 @@ class GzipIT {
                 .header("Content-Encoding", "gzip")
                 .POST(BodyPublishers.ofByteArray(bomb.toByteArray())));
 
-        assertThat(answer.statusCode()).isEqualTo(415);
-        assertThat(answer.body()).contains("\"field\":\"Content-Encoding\"");
+        assertThat(answer.statusCode()).isEqualTo(413);
     }
 }

@@ -113,6 +113,7 @@ final class CountsScenario {
             IntConsumer deposit = n -> api(cluster, n).deposit("filled-" + (long) n * ENTITIES / COMMANDS, 10);
             var cold = measure(idle, COMMANDS, deposit, () -> {});
             print("command to a stored entity: %s", cold.each(COMMANDS));
+            var awake = whileAwake(cluster);
             var beforeWarm = count();
             var warm = measure(idle, COMMANDS, deposit, () -> {});
             var withBackground = count().minus(beforeWarm);
@@ -134,11 +135,21 @@ final class CountsScenario {
             assertThat(warm.executed() / COMMANDS).isBetween(1.0, 3.0);
             // Commands add none of the statements that are left out. With more nodes, their rate varies too much to
             // show that.
-            var added = withBackground.executed() - idle.executed() * withBackground.seconds / idle.seconds;
+            var added = withBackground.executed() - awake.executed() * withBackground.seconds / awake.seconds;
             if (NODES <= 3) assertThat(added / COMMANDS).isLessThan(3.0);
 
             join(cluster);
         }
+    }
+
+    /** Workers rest while the store does not change, so their usual reads are counted with one command a second. */
+    private Counts whileAwake(TestCluster cluster) throws Exception {
+        var begin = count();
+        for (var second = 0; second < IDLE.toSeconds(); second++) {
+            api(cluster, second).deposit("template", 1);
+            Thread.sleep(1_000);
+        }
+        return count().minus(begin);
     }
 
     private static void join(TestCluster cluster) throws Exception {
@@ -305,6 +316,8 @@ final class CountsScenario {
             var added = new TreeMap<>(messages);
             // Tables for compression are sent only once a minute.
             added.keySet().removeIf(kind -> idle.messages.containsKey(kind) || kind.contains("Compression"));
+            // Nodes with requests renew their leases at a fixed rate.
+            added.remove("String");
             return new Counts(
                     seconds,
                     transactions - share * idle.transactions,

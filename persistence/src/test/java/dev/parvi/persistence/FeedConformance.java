@@ -263,6 +263,20 @@ public abstract class FeedConformance extends ListConformance {
     }
 
     @Test
+    void a_change_mark_does_not_return_after_an_append() {
+        var marks = new ArrayList<String>();
+        for (var revision = 0; revision < 2; revision++) {
+            client.append("a", revision, "w", "event");
+            marks.add(get(store.changeMark()));
+            get(store.awaitFeed());
+            var quiet = get(store.changeMark());
+            if (!quiet.equals(marks.get(marks.size() - 1))) marks.add(quiet);
+        }
+
+        assertThat(marks.stream().filter(mark -> !mark.isEmpty())).doesNotHaveDuplicates();
+    }
+
+    @Test
     void pages_with_large_events_are_shorter() {
         var sizes =
                 IntStream.range(0, 11).map(n -> n % 3 == 2 ? 300_000 : 1 << 20).toArray();

@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the option {@code (google.api.http)} of an rpc and reports its errors. */
 public final class HttpRules {
@@ -43,6 +44,11 @@ public final class HttpRules {
     /** Returns whether the rpc has the option, even if it is invalid. */
     public static boolean isAnnotated(MethodDescriptor rpc) {
         return rpc.getOptions().hasExtension(AnnotationsProto.http);
+    }
+
+    /** Returns the field of the request that the paths of the rpc fill with the id of the entity, or null. */
+    public static @Nullable FieldDescriptor idField(MethodDescriptor rpc, String idVariable) {
+        return isAnnotated(rpc) ? rpc.getInputType().findFieldByName(idVariable.isEmpty() ? ID : idVariable) : null;
     }
 
     /** Returns the mappings of the rpc in the order of the annotation. Empty if there is none. Not valid if there are {@link #faults}. */
@@ -177,12 +183,8 @@ public final class HttpRules {
                     describe(binding) + " has the body " + binding.body() + ", which is not a field of "
                             + rpc.getInputType().getName(),
                     "write \"*\" for all fields, or one of them; " + known(rpc.getInputType()));
-        else if (isInPath(binding, field.getName()))
+        else if (binding.pathFields().contains(field.getName()))
             refuse(describe(binding) + " has " + binding.body() + " in the path and as body", "use it once");
-    }
-
-    private static boolean isInPath(Binding binding, String field) {
-        return binding.pathFields().stream().anyMatch(path -> path.equals(field) || path.startsWith(field + "."));
     }
 
     private static String known(Descriptor message) {

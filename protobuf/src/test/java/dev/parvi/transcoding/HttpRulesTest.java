@@ -69,7 +69,7 @@ class HttpRulesTest {
                     GetOnACommand   | the path "/v1/{id}" of rpc GetOnACommand is a GET, but the rpc is a command; write post, put, patch or delete, or mark the rpc NO_SIDE_EFFECTS if it changes nothing
                     DeleteWithABody | the path "/v1/{id}" of rpc DeleteWithABody is a DELETE, which has no body; remove the body, so that its fields become query parameters, or use post
                     UnknownBody     | the path "/v1/{id}" of rpc UnknownBody has the body book.title, which is not a field of Loan; write "*" for all fields, or one of them; the fields are book, due, notes, reader
-                    BodyInPath      | the path "/v1/{id}/{book.title}" of rpc BodyInPath has book in the path and as body; use it once
+                    BodyInPath      | the path "/v1/{id}/{reader}" of rpc BodyInPath has reader in the path and as body; use it once
                     UnknownReply    | the path "/v1/{id}" of rpc UnknownReply has the response body reader, which is not a field of Receipt; the fields are book
                     """)
     void an_error_contains_the_rpc_the_path_and_a_remedy(String rpc, String fault) {

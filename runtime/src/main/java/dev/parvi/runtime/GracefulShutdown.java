@@ -1,5 +1,6 @@
 package dev.parvi.runtime;
 
+import dev.parvi.entity.util.Futures;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.health.Readiness;
@@ -34,6 +35,7 @@ final class GracefulShutdown {
     private final ClientAccess clients;
     private final NodeMembership inStore;
     private volatile boolean hasBegun;
+    private volatile Supplier<CompletableFuture<Void>> lastWrites = Futures::done;
 
     GracefulShutdown(NodeComponents node, Readiness readiness) {
         this.system = node.system();
@@ -54,7 +56,10 @@ final class GracefulShutdown {
         // Until the coordinator on this node moves too,
         // it answers requests for the location of shards that have just left.
         add("shards-settle", "let-shards-settle", () -> after(isAlone() ? Duration.ZERO : SHARDS_SETTLE));
-        add("shards-settle", "leave-store", () -> inStore.leave().thenApply(left -> Done.done()));
+        add(
+                "shards-settle",
+                "leave-store",
+                () -> lastWrites.get().thenCompose(ended -> inStore.leave()).thenApply(left -> Done.done()));
     }
 
     /** Stops the consumers before the node stops serving their commands. */
@@ -65,9 +70,9 @@ final class GracefulShutdown {
                 () -> consumers.get().thenApply(ended -> Done.done()));
     }
 
-    /** Stops the backup when the entities of this node have stored everything. */
+    /** Stops the backup when the entities of this node have stored everything, and while the store still accepts its claim. */
     void stopLast(Supplier<CompletableFuture<Void>> backup) {
-        add("shards-settle", "finish-backup", () -> backup.get().thenApply(ended -> Done.done()));
+        lastWrites = backup;
     }
 
     /**
@@ -86,6 +91,7 @@ final class GracefulShutdown {
 
     private CompletionStage<Done> reportNotReady() {
         hasBegun = true;
+        LOG.info("This node stops, and hands its entities over");
         readiness.drain();
         entities.beginLeaving();
         return after(settings.drainNotice());

@@ -22,6 +22,7 @@ import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.runtime.management.ProcessRoutes;
 import dev.parvi.runtime.management.RetentionRoutes;
 import dev.parvi.runtime.management.TimelineRoutes;
+import dev.parvi.runtime.risks.RiskWatch;
 import java.net.URI;
 import java.util.function.Supplier;
 import org.apache.pekko.cluster.Cluster;
@@ -40,28 +41,27 @@ final class ManagementPort {
         return server;
     }
 
-    static void serve(
+    /** Returns the tests of risks, which the caller starts. */
+    static RiskWatch serve(
             NodeComponents node,
             ServedCode code,
             ConsumerAdmin positions,
             ProcessAdmin processes,
             Readiness readiness,
             Liveness liveness,
-            ConsoleSettings console) {
+            AllSettings all) {
         var server = node.management();
-        new ManagementRoutes(node, readiness, liveness).addTo(server);
-        var explainer = node.entities()
-                .explainer(NodeName.newBuilder()
-                        .setName(node.settings().name())
-                        .setAddress(Cluster.get(node.system())
-                                .selfMember()
-                                .address()
-                                .toString())
-                        .setManagement(node.managementUrlForNodes())
-                        .build());
+        var self = NodeName.newBuilder()
+                .setName(node.settings().name())
+                .setAddress(Cluster.get(node.system()).selfMember().address().toString())
+                .setManagement(node.managementUrlForNodes())
+                .build();
+        var risks = new RiskWatch(node, self, all.http(), all.risks(), code.types());
+        new ManagementRoutes(node, readiness, liveness, risks::open).addTo(server);
         if (node.hosting().servesOperators()) {
             var snapshots = EventStoreExtension.of(node.system()).snapshots();
-            new ExplainRoutes(node, explainer, snapshots, positions, code.types()).addTo(server);
+            new ExplainRoutes(node, risks.explainer(), snapshots, positions, code.types()).addTo(server);
+            server.onSlow("GET", "/risks", request -> ExplainRoutes.json(risks.test()));
             Supplier<String> obstacle =
                     () -> RetentionTask.obstacle(Cluster.get(node.system()), RetentionTask.isRestored(node.store()));
             new RetentionRoutes(node.store(), code.types(), obstacle).addTo(server);
@@ -70,9 +70,10 @@ final class ManagementPort {
             new ConsumerRoutes(positions).addTo(server);
             new ProcessRoutes(processes).addTo(server);
             new TimelineRoutes(node, code.consumers(), code.connectors()::topics).addTo(server);
-            console(node, console).addTo(server);
+            console(node, all.console()).addTo(server);
         }
         server.start();
+        return risks;
     }
 
     private static Console console(NodeComponents node, ConsoleSettings settings) {

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,11 +69,11 @@ public final class Node implements AutoCloseable {
         return NodeStarter.start(config, code, Hosting.PROCESS, onStandby);
     }
 
-    /** Starts a node inside an application, and waits until it is ready. Stops it if that fails. */
+    /** Starts a node inside an application, and waits until entities respond. It may still warm up. Stops it if that fails. */
     public static Node embed(LayeredSettings layers, UserCode code) {
         var node = NodeStarter.start(layers.effective(), code, layers.hosting(), null);
         try {
-            node.awaitReady();
+            node.await(verdict -> verdict.isReady() || verdict.equals(Readiness.WARMING_UP));
             return node;
         } catch (RuntimeException | Error failure) {
             node.close();
@@ -92,10 +93,15 @@ public final class Node implements AutoCloseable {
 
     /** Waits until entities respond. Throws {@link StartFailure} if this takes longer than {@code give-up-after}. */
     public void awaitReady() {
+        await(Readiness.Verdict::isReady);
+    }
+
+    private void await(Predicate<Readiness.Verdict> isEnough) {
         var timeout = components.settings().formation().giveUpAfter();
         long deadline = System.nanoTime() + timeout.toNanos();
         var verdict = readiness.check();
-        while (!verdict.isReady()) {
+        while (!isEnough.test(verdict)) {
+            if (verdict.equals(Readiness.WARMING_UP)) deadline = System.nanoTime() + timeout.toNanos();
             if (System.nanoTime() > deadline) {
                 throw StartFailure.of(
                         StartFailure.Exit.JOIN,

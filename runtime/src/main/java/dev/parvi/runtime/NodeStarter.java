@@ -13,7 +13,9 @@ import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.runtime.backup.NodeBackup;
 import dev.parvi.runtime.cluster.ClusterEntry;
 import dev.parvi.runtime.cluster.MemberDirectory;
+import dev.parvi.runtime.cluster.MemberLog;
 import dev.parvi.runtime.code.UserCode;
+import dev.parvi.runtime.config.ClusterSizeSettings;
 import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
@@ -23,6 +25,7 @@ import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.ProcessAdmin;
 import dev.parvi.runtime.health.Liveness;
 import dev.parvi.runtime.health.Readiness;
+import dev.parvi.runtime.health.WarmUp;
 import dev.parvi.runtime.history.AvailableQueries;
 import dev.parvi.runtime.history.ClientWithLists;
 import dev.parvi.runtime.history.NodeHistory;
@@ -31,9 +34,9 @@ import dev.parvi.runtime.history.StoreGeneration;
 import dev.parvi.runtime.management.ClientAccess;
 import dev.parvi.runtime.management.ManagementRoutes;
 import dev.parvi.runtime.management.NodeComponents;
-import dev.parvi.runtime.membership.NodeMembership;
 import dev.parvi.sharding.ShardedEntities;
 import dev.parvi.traces.Traces;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +52,7 @@ final class NodeStarter {
     private final Config config;
     private final AllSettings all;
     private final NodeSettings settings;
+    private final Duration warmUpMax;
     private final Hosting hosting;
     private final MemberDirectory directory;
     private final NodeTermination termination;
@@ -58,6 +62,7 @@ final class NodeStarter {
         this.config = config;
         this.all = AllSettings.from(config, NodeSettings.from(config), hosting);
         this.settings = all.node();
+        this.warmUpMax = NodeSettings.warmUp(config);
         this.hosting = hosting;
         this.directory = MemberDirectory.in(settings.data());
         this.termination = termination;
@@ -134,7 +139,14 @@ final class NodeStarter {
                 new StoreAdapter(store),
                 inStore.membership(),
                 generation::known);
-        var clients = serveClients(system, code, entities, inStore, generation, signIn, standby);
+        var queries = new AvailableQueries(
+                code.entities(),
+                entities,
+                inStore.membership(),
+                new StateReplayer(journal.plainStore(), journal.snapshots()),
+                all.sharding().limits().replyBytesMax());
+        var history = new NodeHistory(journal, entities, queries, generation);
+        var clients = serveClients(system, code, entities, history, generation, signIn, standby);
 
         var node = new NodeComponents(
                 settings,
@@ -149,7 +161,21 @@ final class NodeStarter {
                 backup.orElse(null),
                 code.typeNames(),
                 opened.unservedTypes());
-        return join(node, entry, code, generation, role, opened);
+        return join(
+                node,
+                entry,
+                code,
+                generation,
+                role,
+                opened,
+                new WarmUp(
+                        system,
+                        entities,
+                        history,
+                        code.types(),
+                        // The nodes of a promoted standby have been ready, and clients wait for them.
+                        standby == null ? warmUpMax : Duration.ZERO,
+                        ClusterSizeSettings.from(config).nodes()));
     }
 
     private BooleanSupplier stopping(StandbyNode standby) {
@@ -172,18 +198,11 @@ final class NodeStarter {
             ActorSystem system,
             ServedCode code,
             ShardedEntities entities,
-            NodeMembership inStore,
+            NodeHistory history,
             StoreGeneration generation,
             SignIn signIn,
             @Nullable StandbyNode standby) {
         var journal = EventStoreExtension.of(system);
-        var queries = new AvailableQueries(
-                code.entities(),
-                entities,
-                inStore.membership(),
-                new StateReplayer(journal.plainStore(), journal.snapshots()),
-                all.sharding().limits().replyBytesMax());
-        var history = new NodeHistory(journal, entities, queries, generation);
         if (standby != null) return new ClientAccess(standby.handOver(entities, history), null);
         var local = hosting.isEmbedded()
                 ? new LocalClient(
@@ -212,11 +231,16 @@ final class NodeStarter {
             ServedCode code,
             StoreGeneration generation,
             StoredRole role,
-            OpenedStore opened) {
+            OpenedStore opened,
+            WarmUp warmUp) {
         var system = node.system();
         var up = new CompletableFuture<Void>();
         var address = Cluster.get(system).selfMember().address().toString();
-        var readiness = new Readiness(up::isDone, node.entities(), address, settings);
+        var readiness = new Readiness(up::isDone, node.entities(), address, settings, warmUp);
+        node.clients()
+                .httpServer()
+                .ifPresent(
+                        server -> server.reportHealth(() -> readiness.latest().isReady()));
         var positions = new ConsumerAdmin(code.consumers(), opened.purgedTypes(), node.store());
         var processes = new ProcessAdmin(
                 code.consumers(),
@@ -225,7 +249,7 @@ final class NodeStarter {
                 new StateReplayer(node.store(), EventStoreExtension.of(system).snapshots()));
         var liveness = Liveness.watch(system.dispatcher()::execute, node.store(), settings.starvedAfter());
         termination.thenRun(liveness::close);
-        ManagementPort.serve(node, code, positions, processes, readiness, liveness, all.console());
+        var risks = ManagementPort.serve(node, code, positions, processes, readiness, liveness, all);
 
         var inFolder = entry.register(node.contactPoint());
         var shutdown = new GracefulShutdown(node, readiness);
@@ -242,12 +266,15 @@ final class NodeStarter {
         var tasks = new NodeTasks(node, directory, termination, checked);
         tasks.checkWhenAdmitted(() -> checkAgain(node.store(), code, role));
         tasks.whenUp("failure-detector-start", tasks::watchOtherMachines);
+        tasks.whenUp("member-log-start", () -> MemberLog.start(system));
+        tasks.whenAdmitted("warm-up-start", readiness::warmUp);
         tasks.whenAdmitted("consumer-start", () -> {
             up.complete(null);
             if (settings.runsConsumers())
                 tasks.consume(code, opened.purgedTypes(), all.http().limits().idBytesMax(), generation, shutdown);
         });
         tasks.backUp(shutdown);
+        tasks.whenAdmitted("risks-start", () -> termination.thenRun(risks.start()::close));
         tasks.watchThisMachine();
         tasks.updateMetrics(readiness, positions, processes);
         entry.join(node.contactPoint());

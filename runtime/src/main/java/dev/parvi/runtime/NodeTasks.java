@@ -127,7 +127,7 @@ final class NodeTasks {
 
     private Consumers start(List<String> purged, ClientWithLists client, ServedCode code, int idBytesMax) {
         var started = Consumers.start(node.system(), code.consumers(), purged, client, code.entities(), idBytesMax);
-        node.entities().onStored(started::onStored);
+        node.entities().onStored((type, entity, revision, event) -> started.onStored(type, entity, revision));
         return started;
     }
 

@@ -73,6 +73,7 @@ final class StandbyNode implements StandbyRoutes.State {
                 role.toBuilder().clearCut().build());
         this.server = HttpApiServer.start(system, code.types(), client, client, all.http(), signIn)
                 .join();
+        server.reportHealth(() -> whyNotReady().isEmpty());
     }
 
     /** Returns when the store is no standby any more. Throws {@link StartFailure} if the node ends before, also after {@link #stop}. */

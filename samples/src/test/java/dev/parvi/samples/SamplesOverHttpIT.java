@@ -33,6 +33,7 @@ import dev.parvi.samples.rides.Position;
 import dev.parvi.samples.transfers.StartRequest;
 import dev.parvi.samples.transfers.TransferHttpClient;
 import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.cluster.Caller;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.URI;
@@ -44,6 +45,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +64,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("quick")
 final class SamplesOverHttpIT {
     private static final String CALLER = "X-Auth-User";
+    private static final Caller TESTER = Caller.of("tester", "teller", "reception");
+    private static final List<ParviClient> CLIENTS = new CopyOnWriteArrayList<>();
 
     @TempDir
     static Path data;
@@ -72,16 +76,16 @@ final class SamplesOverHttpIT {
 
     @BeforeAll
     static void start() {
-        var settings =
-                List.of("--set", "parvi.http.principal-header=" + CALLER, "--set", "parvi.security.clients=signed-in");
+        var settings = new ArrayList<>(List.of("--set", "parvi.http.principal-header=" + CALLER));
+        Caller.settings(data).forEach((key, value) -> settings.addAll(List.of("--set", key + '=' + value)));
         cluster = TestCluster.startInOneJvm(data, 2, settings);
         node = cluster.node("A");
-        parvi = clientOf("tester");
+        parvi = signedIn(TESTER);
     }
 
     @AfterAll
     static void stop() {
-        parvi.close();
+        CLIENTS.forEach(ParviClient::close);
         cluster.close();
     }
 
@@ -149,11 +153,17 @@ final class SamplesOverHttpIT {
         for (var each : cluster.nodes())
             send(request(each, path)
                     .POST(BodyPublishers.ofString("{\"amount\":1}"))
-                    .setHeader(CALLER, "teller-4"));
+                    .setHeader(CALLER, "carol"));
 
         var history = TestNode.send("GET", node.managementUrl() + "/history/account/carol", "")
                 .body();
-        assertThat(history.split("\"principal\":\"teller-4\"", -1)).as(history).hasSize(3);
+        assertThat(history.split("\"principal\":\"carol\"", -1)).as(history).hasSize(3);
+    }
+
+    private static ParviClient signedIn(Caller caller) {
+        var client = ParviClient.connect(ClientOptions.of(URI.create(node.url())), caller::token);
+        CLIENTS.add(client);
+        return client;
     }
 
     private static ParviClient clientOf(String principal) {
@@ -227,6 +237,7 @@ final class SamplesOverHttpIT {
             var request = request(cluster.node(name), path)
                     .setHeader(CALLER, caller)
                     .headers("Idempotency-Key", key, "Content-Type", "application/json");
+            if (caller.equals("tester")) request.header("Authorization", "Bearer " + TESTER.token());
             if (!path.startsWith("/account")) request.header("parvi-id", "fred");
             bodies.add(send(request.POST(BodyPublishers.ofString("{\"amount\":5}")))
                     .body());
@@ -249,7 +260,7 @@ final class SamplesOverHttpIT {
 
     @Test
     void a_driver_is_offered_a_ride_as_an_event() {
-        var driver = DriverHttpClient.of(parvi, "d1");
+        var driver = DriverHttpClient.of(signedIn(Caller.of("d1", "dispatcher")), "d1");
         var here = Position.newBuilder()
                 .setLatitude(61.5)
                 .setLongitude(-23.8)
@@ -272,7 +283,7 @@ final class SamplesOverHttpIT {
 
     @Test
     void a_viewer_resumes_at_the_last_position() {
-        var viewer = PlaybackHttpClient.of(parvi, "v1");
+        var viewer = PlaybackHttpClient.of(signedIn(Caller.of("v1")), "v1");
         for (var at : List.of(60, 61, 600))
             viewer.watch(WatchRequest.newBuilder()
                             .setTitleId("t1")
@@ -290,7 +301,7 @@ final class SamplesOverHttpIT {
 
     @Test
     void a_title_has_a_custom_path() throws IOException, InterruptedException {
-        var viewer = PlaybackHttpClient.of(parvi, "v3");
+        var viewer = PlaybackHttpClient.of(signedIn(Caller.of("v3")), "v3");
         for (var title : List.of("t/1", "t2"))
             viewer.watch(WatchRequest.newBuilder()
                             .setTitleId(title)
@@ -299,7 +310,7 @@ final class SamplesOverHttpIT {
                             .build())
                     .send();
 
-        var seen = send(request(node, "/v1/viewers/v3/titles/t%2F1"));
+        var seen = send(request(node, "/v1/viewers/v3/titles/t%2F1").setHeader(CALLER, "v3"));
         assertThat(seen.body()).contains("\"titleId\":\"t/1\",\"positionSeconds\":60");
         var forget = viewer.forget(ForgetRequest.newBuilder().setTitleId("t/1").build());
         assertThat(forget.send().value().getTitlesList())
@@ -313,7 +324,7 @@ final class SamplesOverHttpIT {
 
     @Test
     void a_viewer_can_be_deleted() {
-        var viewer = PlaybackHttpClient.of(parvi, "v2");
+        var viewer = PlaybackHttpClient.of(signedIn(Caller.of("v2")), "v2");
         var watch = WatchRequest.newBuilder().setTitleId("t1").setLengthSeconds(3600);
         viewer.watch(watch.setPositionSeconds(60).build()).send();
 

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ final class CommandRoutes implements RemoteCalls.Local {
 
     private final ActorSystem system;
     private final NodeEntities node;
+    private final String self;
     private final Map<String, ActorRef> regions;
     private final Deadlines attempts;
     private final Duration attemptTimeout;
@@ -38,6 +40,7 @@ final class CommandRoutes implements RemoteCalls.Local {
     CommandRoutes(ActorSystem system, NodeEntities node, Map<String, ActorRef> regions, Deadlines attempts) {
         this.system = system;
         this.node = node;
+        this.self = RemoteCalls.nameOf(Cluster.get(system).selfAddress());
         this.regions = regions;
         this.attempts = attempts;
         this.attemptTimeout = node.settings().attemptTimeout();
@@ -60,6 +63,18 @@ final class CommandRoutes implements RemoteCalls.Local {
                 entity.actor().tell(new TimedCommand(command, now, callerOf(attempt)), ActorRef.noSender());
             else if (!remote.send(attempt)) sendToRegion(attempt);
         });
+    }
+
+    /** Returns the value of the header in which a client learns where to send its requests. */
+    String placement(String entity) {
+        var name = EntityName.parse(entity);
+        var owner = entity.isEmpty()
+                ? ""
+                : node.live().find(entity) != null ? self : remote.ownerOf(name.type(), name.id());
+        return "node=" + self
+                + (owner.isEmpty()
+                        ? ""
+                        : ", owner=" + owner + ", shards=" + node.settings().shards());
     }
 
     CompletableFuture<CommandOutcome> askThroughShard(EntityCommand command) {

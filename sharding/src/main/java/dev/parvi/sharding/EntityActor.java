@@ -1,11 +1,12 @@
 package dev.parvi.sharding;
 
 import com.google.protobuf.Message;
-import dev.parvi.core.lists.ListedEvent;
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.Owner;
 import dev.parvi.core.outcomes.Sequencer;
 import dev.parvi.core.removal.Purger;
+import dev.parvi.core.store.OutgoingEvent;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.CommandPipeline.Decision;
@@ -59,7 +60,6 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private static final Logger log = LoggerFactory.getLogger(EntityActor.class);
 
     static final String DISPATCHER = "pekko.actor.entity-dispatcher";
-    private static final String OUR_TYPES = "parvi-";
 
     private final NodeEntities node;
     private final String type;
@@ -104,7 +104,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     /** Returns whether the type is built into the node, and not written by an entity author. */
     static boolean isOurs(String type) {
-        return type.startsWith(OUR_TYPES);
+        return EntityName.isProbe(type);
     }
 
     @Override
@@ -169,6 +169,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private void onRecovered() {
         var unreadable = recovered.unreadable();
         if (unreadable != null) quarantine(recovered.reason(), unreadable);
+        if (!isOurs(type) && node.store().mayGetLateAppend(persistenceId)) sequencer.expectLateAppend();
         var nanos = live.onRead(quarantined != null);
         publish(pipeline.version().shownRevision());
         sequencer.onStored(pipeline.revision());
@@ -290,13 +291,13 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     @Override
-    public Runnable prepare(List<EventRecord> events, Version<?, ?> before) {
+    public Runnable prepare(List<EventRecord> events, List<LogAppend> companions, Version<?, ?> before) {
         var every = node.settings().snapshotEvery();
-        if (before.revision() / every != pipeline.revision() / every && !pipeline.isDeleted()) {
+        if (before.revision() / every != pipeline.revision() / every && !pipeline.isDeleted() && !isOurs(type)) {
             if (snapshots == null) snapshots = new ArrayDeque<>(1);
             snapshots.addLast(pipeline.snapshot());
         }
-        var stored = indexed.of(events, before, pipeline.version());
+        var stored = indexed.of(events, companions, before, pipeline.version());
         return () -> persistAllAsync(stored, onEventStored);
     }
 
@@ -329,7 +330,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void onEventStored(Object stored) {
-        var event = stored instanceof ListedEvent listed ? listed.event() : (EventRecord) stored;
+        var event = stored instanceof OutgoingEvent outgoing ? outgoing.event() : (EventRecord) stored;
         publish(ShownRevision.of(live.storedRevision() + 1, event.getGeneration())
                 .value());
         if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) purge.begin();
@@ -337,17 +338,19 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         if (snapshots != null && !snapshots.isEmpty() && snapshots.getFirst().getRevision() <= live.storedRevision())
             save(snapshots.removeFirst());
         watchers.onStored(live.shownRevision(), this::sendHead);
-        node.onStored(type, persistenceId, live.storedRevision());
+        if (!isOurs(type)) node.onStored(type, persistenceId, live.storedRevision(), event);
         stopIfSettled();
     }
 
     private void publish(long shownRevision) {
+        live.allowLocalQueries(!sequencer.mayFallBehind());
         live.onStored(shownRevision, pipeline.version(), pipeline.outcomesCount(), pipeline.oldestOutcomeMillis());
     }
 
     private void onWatch(HeadWatch watch) {
         if (isStopping || watch.beyond() < live.shownRevision()) sendHead(getSender());
         else watchers.add(getSender(), watch, System.currentTimeMillis());
+        if (sequencer.mayFallBehind()) sequencer.checkHead();
     }
 
     private void sendHead(ActorRef to) {
@@ -367,7 +370,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     @Override
     public void send(PendingCommand pending, CommandOutcome outcome) {
         var isFailure = outcome instanceof NotServing || outcome instanceof OutcomeUnknown;
-        if (isFailure || node.ownsEntities()) reply(pending, outcome);
+        if (isFailure || node.ownsEntities(pending.command())) reply(pending, outcome);
         else node.ifOwner(pending.command(), outcome, confirmed -> reply(pending, confirmed));
         node.onAnswered(pending, live, outcome, System.nanoTime());
     }

@@ -1,7 +1,8 @@
 package dev.parvi.sharding;
 
 import dev.parvi.core.lists.ListEntry;
-import dev.parvi.core.lists.ListedEvent;
+import dev.parvi.core.logs.LogAppend;
+import dev.parvi.core.store.OutgoingEvent;
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.OwnEvents;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the entity's entries in indexes to its events if they have changed. The first append of an actor always has them, because the previous
@@ -24,18 +26,22 @@ final class IndexedEvents {
     }
 
     /** Returns what to store for the events that lead from one version to the other. */
-    List<Object> of(List<EventRecord> events, Version<?, ?> before, Version<?, ?> after) {
-        if (type.indexes().isEmpty()) return Collections.unmodifiableList(events);
-        // Like a new entity, an expired one has no entries, although its state would have some.
-        var expires = OwnEvents.isExpiry(events.get(events.size() - 1));
-        var entries = expires ? Set.<ListEntry>of() : entries(after);
-        if (!isFirst && !expires && !after.isDeleted() && entries.equals(entries(before)))
-            return Collections.unmodifiableList(events);
-        isFirst = expires;
-        var indexed = new ArrayList<Object>(events);
+    List<Object> of(List<EventRecord> events, List<LogAppend> companions, Version<?, ?> before, Version<?, ?> after) {
         var last = events.size() - 1;
-        indexed.set(last, new ListedEvent(events.get(last), entries));
-        return indexed;
+        var entries = type.indexes().isEmpty() ? null : changed(events.get(last), before, after);
+        if (entries == null && companions.isEmpty()) return Collections.unmodifiableList(events);
+        var outgoing = new ArrayList<Object>(events);
+        outgoing.set(last, new OutgoingEvent(events.get(last), entries, companions));
+        return outgoing;
+    }
+
+    private @Nullable Set<ListEntry> changed(EventRecord last, Version<?, ?> before, Version<?, ?> after) {
+        // Like a new entity, an expired one has no entries, although its state would have some.
+        var expires = OwnEvents.isExpiry(last);
+        var entries = expires ? Set.<ListEntry>of() : entries(after);
+        if (!isFirst && !expires && !after.isDeleted() && entries.equals(entries(before))) return null;
+        isFirst = expires;
+        return entries;
     }
 
     private Set<ListEntry> entries(Version<?, ?> version) {

@@ -29,6 +29,7 @@ final class LiveEntity {
     private volatile long revision;
     private volatile long generation;
     private boolean isAnswering;
+    private volatile boolean allowsLocalQueries = true;
     private @Nullable Version<?, ?> version;
     private int outcomes;
     private long oldestOutcomeMillis;
@@ -94,10 +95,14 @@ final class LiveEntity {
      * decision is not stored yet, or another thread is already running a query, whose code may never end.
      */
     synchronized @Nullable Version<?, ?> beginQuery(CommandTimes times) {
-        if (isAnswering || version == null || version.revision() != revision) return null;
+        if (!allowsLocalQueries || isAnswering || version == null || version.revision() != revision) return null;
         isAnswering = true;
         onTaken(times);
         return version;
+    }
+
+    void allowLocalQueries(boolean isAllowed) {
+        allowsLocalQueries = isAllowed;
     }
 
     synchronized void endQuery() {

@@ -44,7 +44,7 @@ final class LocalQueries {
         var attempt = Attempt.begin(attempts, query, endNanos);
         threads.execute(() -> {
             var outcome = answer(pending, version, entity);
-            if (node.ownsEntities()) attempt.complete(outcome);
+            if (node.ownsEntities(query)) attempt.complete(outcome);
             else node.ifOwner(query, outcome, confirmed -> threads.execute(() -> attempt.complete(confirmed)));
         });
         return attempt.answer();

@@ -8,6 +8,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.metrics.EntityMetrics;
+import dev.parvi.protobuf.EventRecord;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,7 +43,7 @@ final class NodeEntities {
     private final ConcurrentHashMap<String, Set<String>> shards = new ConcurrentHashMap<>();
     private final LongAdder recovered = new LongAdder();
     private final LongAdder unstored = new LongAdder();
-    private volatile ShardedEntities.EventListener onStored = (type, entity, revision) -> {};
+    private volatile ShardedEntities.EventListener onStored = (type, entity, revision, event) -> {};
 
     NodeEntities(
             ShardingSettings settings,
@@ -82,8 +83,16 @@ final class NodeEntities {
     }
 
     /** Returns whether {@link #ifOwner} has nothing to wait for. */
-    boolean ownsEntities() {
-        return ownership.isCertain();
+    boolean ownsEntities(EntityCommand command) {
+        return !isReadinessCheck(command) && ownership.isCertain();
+    }
+
+    private static boolean isWarmUp(EntityCommand command) {
+        return !command.method().isQuery() && EntityActor.isOurs(command.type().name());
+    }
+
+    private static boolean isReadinessCheck(EntityCommand command) {
+        return command.method().isQuery() && EntityActor.isOurs(command.type().name());
     }
 
     /**
@@ -91,7 +100,8 @@ final class NodeEntities {
      * entity otherwise, or loaded it without these events. The receiver may be called on any thread, and must be quick.
      */
     void ifOwner(EntityCommand command, CommandOutcome outcome, Consumer<CommandOutcome> receiver) {
-        var unused = ownership.confirm().whenComplete((confirmed, failure) -> {
+        var confirmation = isReadinessCheck(command) ? ownership.confirmOnce() : ownership.confirm();
+        var unused = confirmation.whenComplete((confirmed, failure) -> {
             if (failure == null) receiver.accept(outcome);
             else if (command.method().isQuery()) receiver.accept(new NotServing(String.valueOf(failure.getMessage())));
             else receiver.accept(new OutcomeUnknown(String.valueOf(failure.getMessage())));
@@ -146,11 +156,15 @@ final class NodeEntities {
     }
 
     void listen(ShardedEntities.EventListener listener) {
-        onStored = listener;
+        var before = onStored;
+        onStored = (type, entity, revision, event) -> {
+            before.onStored(type, entity, revision, event);
+            listener.onStored(type, entity, revision, event);
+        };
     }
 
-    void onStored(String type, String entity, long revision) {
-        onStored.onStored(type, entity, revision);
+    void onStored(String type, String entity, long revision, EventRecord event) {
+        onStored.onStored(type, entity, revision, event);
     }
 
     /** Records that a write of the entity failed or was refused. */
@@ -174,6 +188,7 @@ final class NodeEntities {
     /** Records that the outcome of a command to this entity was sent. */
     void onAnswered(PendingCommand pending, LiveEntity entity, CommandOutcome outcome, long now) {
         pending.onAnswered(outcome, now);
+        if (isWarmUp(pending.command())) return;
         entity.onAnswered(pending.times());
         live.onAnswered(pending.times());
     }
@@ -181,6 +196,7 @@ final class NodeEntities {
     /** Records the duration of the command, and logs it if the command was slow. */
     void count(PendingCommand pending, long revision, long now, Logger log) {
         var type = pending.command().type().name();
+        if (isWarmUp(pending.command())) return;
         var time = pending.count(metrics(type), now);
         // The log shows only the first of repeated lines. That line should not be about a readiness check of this node.
         if (time >= settings.slowAfter().toNanos() && !EntityActor.isOurs(type)) pending.logAsSlow(revision, now, log);

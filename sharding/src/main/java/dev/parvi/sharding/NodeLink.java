@@ -17,14 +17,21 @@ final class NodeLink {
 
     private final Queue<Sized> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDue = new AtomicBoolean();
+    private final String node;
     private final Executor threads;
     private final Consumer<CallBatch> receiver;
 
     private volatile boolean isClosed;
 
-    NodeLink(Executor threads, Consumer<CallBatch> receiver) {
+    NodeLink(String node, Executor threads, Consumer<CallBatch> receiver) {
+        this.node = node;
         this.threads = threads;
         this.receiver = receiver;
+    }
+
+    /** Returns the name of the node for clients. */
+    String node() {
+        return node;
     }
 
     /** Marks the node as one that gets no new commands. Replies are still sent. */

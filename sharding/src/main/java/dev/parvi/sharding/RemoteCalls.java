@@ -70,13 +70,24 @@ final class RemoteCalls {
     void learn(EntityCommand command, EntityReply reply) {
         if (isFailure(reply.outcome())) return;
         var link = links.get(reply.node());
-        if (link != null) ownersOf(command).set(places.shardNumber(command.id()), link);
+        if (link != null) ownersOf(command.type().name()).set(places.shardNumber(command.id()), link);
+    }
+
+    /** Returns a name that does not reveal the address. */
+    static String nameOf(Address node) {
+        return Integer.toHexString(node.toString().hashCode());
+    }
+
+    /** Returns the name of the other node that has last answered for the shard of this entity, or an empty string. */
+    String ownerOf(String type, String id) {
+        var link = ownersOf(type).get(places.shardNumber(id));
+        return link == null || link.isClosed() ? "" : link.node();
     }
 
     /** Returns false if the owner is not known. The command must then go through the shard region. */
     boolean send(Attempt attempt) {
         var command = attempt.command();
-        var link = ownersOf(command).get(places.shardNumber(command.id()));
+        var link = ownersOf(command.type().name()).get(places.shardNumber(command.id()));
         if (link == null || link.isClosed()) return false;
         Long number = numbers.incrementAndGet();
         open.put(number, attempt);
@@ -95,14 +106,14 @@ final class RemoteCalls {
     }
 
     private void forget(EntityCommand command) {
-        ownersOf(command).set(places.shardNumber(command.id()), null);
+        ownersOf(command.type().name()).set(places.shardNumber(command.id()), null);
     }
 
-    private AtomicReferenceArray<@Nullable NodeLink> ownersOf(EntityCommand command) {
-        var known = owners.get(command.type().name());
+    private AtomicReferenceArray<@Nullable NodeLink> ownersOf(String type) {
+        var known = owners.get(type);
         return known != null
                 ? known
-                : owners.computeIfAbsent(command.type().name(), type -> new AtomicReferenceArray<>(places.shards()));
+                : owners.computeIfAbsent(type, first -> new AtomicReferenceArray<>(places.shards()));
     }
 
     private static boolean isFailure(CommandOutcome outcome) {
@@ -161,7 +172,9 @@ final class RemoteCalls {
         private NodeLink link(ActorRef inbox) {
             var self = getSelf();
             return new NodeLink(
-                    task -> NodeThreads.executeLast(system.dispatcher(), task), batch -> inbox.tell(batch, self));
+                    nameOf(inbox.path().address()),
+                    task -> NodeThreads.executeLast(system.dispatcher(), task),
+                    batch -> inbox.tell(batch, self));
         }
 
         private void onBatch(CallBatch batch) {

@@ -10,9 +10,11 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
+import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.NodeName;
+import dev.parvi.protobuf.NodeRisks;
 import dev.parvi.sharding.allocation.Departure;
 import dev.parvi.sharding.allocation.DrainingAllocationStrategy;
 import dev.parvi.sharding.allocation.LeavingNodes;
@@ -25,9 +27,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
@@ -90,19 +94,15 @@ public final class ShardedEntities implements EntityClient {
         var regions = entities.stream()
                 .collect(Collectors.toUnmodifiableMap(
                         entity -> entity.type().name(), entity -> startRegion(system, entity, node)));
-        var attempts = new Deadlines();
+        var attempts = new Deadlines(
+                "command-deadlines",
+                sweep -> system.scheduler().scheduleOnce(Deadlines.SWEEP_EVERY, sweep, system.dispatcher()));
         system.scheduler()
                 .scheduleWithFixedDelay(
                         REPORT_EVERY,
                         REPORT_EVERY,
                         BackgroundTask.guarded(
                                 "slow-code-watch", () -> node.running().report(System.nanoTime())),
-                        system.dispatcher());
-        system.scheduler()
-                .scheduleWithFixedDelay(
-                        Deadlines.SWEEP_EVERY,
-                        Deadlines.SWEEP_EVERY,
-                        BackgroundTask.guarded("command-deadlines", () -> attempts.endLate(System.nanoTime())),
                         system.dispatcher());
         system.actorOf(DeadLetterResponder.props(attempts));
         var started = new ShardedEntities(system, node, regions, attempts);
@@ -135,6 +135,19 @@ public final class ShardedEntities implements EntityClient {
         return routes.ask(command);
     }
 
+    /** Returns the names of this node and, if it is known, of the owner of an entity. The entity has its type, or is empty. */
+    public String placement(String entity) {
+        return routes.placement(entity);
+    }
+
+    /** Returns the ids of one entity in each shard. */
+    public List<String> idsOfAllShards(String prefix) {
+        var places = new EntityMessages(settings.shards());
+        var ids = new TreeMap<Integer, String>();
+        for (var n = 0; ids.size() < places.shards(); n++) ids.putIfAbsent(places.shardNumber(prefix + n), prefix + n);
+        return List.copyOf(ids.values());
+    }
+
     /** Returns the stored state of an entity in the memory of this node, whether the node still owns it or not. */
     public Optional<CommandPipeline.Version<?, ?>> inMemory(EntityCommand query) {
         return Optional.ofNullable(node.live().find(query.entity())).map(LiveEntity::stored);
@@ -143,7 +156,7 @@ public final class ShardedEntities implements EntityClient {
     /** Receives the events of this node's entities when the store has acknowledged them. It must be quick. */
     public interface EventListener {
         /** @param revision the place in the store, without the generation */
-        void onStored(String type, String entity, long revision);
+        void onStored(String type, String entity, long revision, EventRecord event);
     }
 
     /** Passes each event that is stored from now on to the listener. */
@@ -228,9 +241,10 @@ public final class ShardedEntities implements EntityClient {
      * all nodes.
      *
      * @param self the name of this node
+     * @param risks tests this node, and must not fail
      */
-    public Explainer explainer(NodeName self) {
-        return Explainer.start(system, new LocalEntities(), self);
+    public Explainer explainer(NodeName self, Supplier<CompletableFuture<NodeRisks>> risks) {
+        return Explainer.start(system, new LocalEntities(), self, risks);
     }
 
     /** Returns the entity counters of this node. */

@@ -40,13 +40,13 @@ class DeadLetterResponderTest {
                     .withFallback(ConfigFactory.defaultReference())
                     .resolve());
 
-    private final Deadlines attempts = new Deadlines();
+    private final Deadlines attempts = new Deadlines("test", never -> {});
     private final TestKit asker = new TestKit(SYSTEM);
 
     @BeforeAll
     static void start() {
         var listens = new TestKit(SYSTEM);
-        SYSTEM.actorOf(DeadLetterResponder.props(new Deadlines()));
+        SYSTEM.actorOf(DeadLetterResponder.props(new Deadlines("test", never -> {})));
         // The actor has subscribed once it has answered the first message.
         listens.awaitAssert(SOON, () -> {
             SYSTEM.deadLetters().tell(command("warm", "Add", 1, "k"), listens.getRef());

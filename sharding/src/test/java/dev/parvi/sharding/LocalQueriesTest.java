@@ -33,7 +33,7 @@ class LocalQueriesTest {
             ShardingSettings.from(ConfigFactory.load()),
             (entity, key) -> CompletableFuture.completedFuture(Optional.empty()));
     private final LiveEntity entity = node.onStarted("ledger", "ledger/a", ActorRef.noSender());
-    private final Deadlines attempts = new Deadlines();
+    private final Deadlines attempts = new Deadlines("test", never -> {});
     private final Queue<Runnable> entityThreads = new ArrayDeque<>();
     private final LocalQueries queries = new LocalQueries(node, attempts, entityThreads::add);
 

@@ -14,6 +14,7 @@ final class WithoutConsumers {
             new Class<?>[] {DeliveryStore.class},
             (self, method, arguments) -> switch (method.getName()) {
                 case "head" -> CompletableFuture.completedFuture(0L);
+                case "mayGetLateAppend" -> false;
                 case "consumersOf", "read" -> CompletableFuture.completedFuture(List.of());
                 default -> throw new AssertionError("a command of a client has called " + method.getName());
             });

@@ -19,6 +19,8 @@ public final class NodeMetrics {
             .withoutTags();
     private static final Metric.Gauge MEMBERS =
             Kamon.gauge("parvi.members", "Members of the cluster as this node sees it, by status");
+    private static final Metric.Gauge RISK =
+            Kamon.gauge("parvi.risk", "1 while the cluster has this risk, unless it is accepted");
     private static final Gauge UNREACHABLE =
             Kamon.gauge("parvi.members.unreachable", "Unreachable members").withoutTags();
     private static final Metric.Counter REMOVED =
@@ -50,6 +52,10 @@ public final class NodeMetrics {
 
     private final Total commits = new Total(COMMITS);
     private final Map<String, Total> refused = new HashMap<>();
+
+    public static void showRisk(String name, boolean isOpen) {
+        RISK.withTag("name", name).update(isOpen ? 1 : 0);
+    }
 
     /** Updates the metrics with the current values. */
     public void show(Figures figures) {

@@ -15,12 +15,17 @@ public final class RequestMetrics {
             "parvi.request.duration",
             "Time from the head of a request to its response, including retries between nodes");
 
+    /** A node sends the requests for this type to itself. */
+    private static final String WARM_UP_TYPE = "parvi-probe";
+
     private final Metric.Counter requests;
     private final TagSet tags;
     private final Timer duration;
+    private final boolean isWarmUp;
     private final ConcurrentHashMap<String, Counter> byOutcome = new ConcurrentHashMap<>();
 
-    private RequestMetrics(Metric.Counter requests, TagSet tags, Timer duration) {
+    private RequestMetrics(Metric.Counter requests, TagSet tags, Timer duration, boolean isWarmUp) {
+        this.isWarmUp = isWarmUp;
         this.requests = requests;
         this.tags = tags;
         this.duration = duration;
@@ -28,7 +33,7 @@ public final class RequestMetrics {
 
     public static RequestMetrics of(String type, String method) {
         var tags = Tags.of("type", type, "method", method);
-        return new RequestMetrics(REQUESTS, tags, DURATION.withTags(tags));
+        return new RequestMetrics(REQUESTS, tags, DURATION.withTags(tags), type.equals(WARM_UP_TYPE));
     }
 
     /**
@@ -37,6 +42,7 @@ public final class RequestMetrics {
      * @param nanos the time since the head of the request
      */
     public void onAnswered(String outcome, long nanos) {
+        if (isWarmUp) return;
         var counter = byOutcome.get(outcome);
         if (counter == null) counter = byOutcome.computeIfAbsent(outcome, this::counter);
         counter.increment();

@@ -3,10 +3,10 @@ package dev.parvi.tasks;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
- * Ends requests and attempts that are late. One periodic sweep over all of them replaces a timer for each. A cancelled timer stays in Pekko's
- * timer wheel until it is due: at 20,000 requests a second with 10 s each, these timers would fill the heap.
+ * Ends requests and attempts that are late. One sweep over all of them, repeated while there are any, is cheaper than a timer for each.
  */
 public final class Deadlines {
     /** The pause between two calls of {@link #endLate}, and thus the precision of each time limit. */
@@ -14,8 +14,17 @@ public final class Deadlines {
 
     private final Set<Timed> open = ConcurrentHashMap.newKeySet();
 
+    private final BusyTimer sweeps;
+
+    /** @param afterPause runs its argument after {@link #SWEEP_EVERY} */
+    public Deadlines(String name, Consumer<Runnable> afterPause) {
+        this.sweeps = new BusyTimer(
+                afterPause, () -> !open.isEmpty(), BackgroundTask.guarded(name, () -> endLate(System.nanoTime())));
+    }
+
     public void add(Timed work) {
         open.add(work);
+        sweeps.onBusy();
     }
 
     public void remove(Timed work) {

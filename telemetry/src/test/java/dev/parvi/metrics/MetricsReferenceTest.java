@@ -65,6 +65,7 @@ class MetricsReferenceTest {
             }
             StoreMetrics.onStored(1, 1, 1);
             NodeMetrics.onRemoved(true);
+            NodeMetrics.showRisk("no-backup", true);
             NodeMetrics.onTaskTaken(1);
             new NodeMetrics()
                     .show(new NodeMetrics.Figures(

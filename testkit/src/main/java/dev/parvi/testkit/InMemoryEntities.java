@@ -80,4 +80,10 @@ public final class InMemoryEntities implements EntityClient {
     public synchronized CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
         return node.list(request);
     }
+
+    @Override
+    public synchronized CompletableFuture<ListQuery.Sums> totals(
+            ListQuery.Request request, String groupBy, List<String> sums) {
+        return node.totals(request, groupBy, sums);
+    }
 }

@@ -19,6 +19,14 @@ public final class ProcessNode implements TestNode {
     public static final List<String> SMALL_JVM =
             List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-Xshare:auto");
 
+    /**
+     * A system property that starts each node in a session of its own. Linux then shares the processors between nodes instead of threads, so
+     * that busy nodes do not starve one that starts. Ctrl-C in the terminal does not reach them.
+     */
+    public static final String OWN_SESSIONS = "parvi.testkit.own-sessions";
+
+    private static final String SETSID = "/usr/bin/setsid";
+
     static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
     static final String MAIN = "dev.parvi.runtime.command.Parvi";
@@ -67,6 +75,7 @@ public final class ProcessNode implements TestNode {
             Jvm jvm, List<String> arguments, Map<String, String> environment, Path log, int port, int managementPort) {
         ProcessNode start() throws IOException {
             var command = jvm.command();
+            if (Boolean.getBoolean(OWN_SESSIONS) && Files.isExecutable(Path.of(SETSID))) command.add(0, SETSID);
             command.addAll(List.of(MAIN, "run", "--port", "" + port, "--management-port", "" + managementPort));
             command.addAll(arguments);
             var started = System.nanoTime();

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.parvi.core.logs.DataKind;
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.core.positions.DeliveryStore;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Shows that the simulation can fail: each test takes one mechanism away, and the seeds that pass with it must find the damage. */
 final class BrokenVariantsTest {
+    private static final String TWO_OUTCOMES = "has (another outcome too|two outcomes)";
     private static final String OUTDATED = "was acknowledged before it began";
 
     @Test
@@ -54,11 +56,45 @@ final class BrokenVariantsTest {
             }
         };
         assertFound(
-                "has another outcome too",
+                TWO_OUTCOMES,
                 SimulationTest.shop()
                         .breaking(Surroundings::dropRoster)
                         .clients(Shop::compete)
                         .breaking(parts -> parts.decorateStores(broken, broken)));
+    }
+
+    @Test
+    void events_are_stored_without_an_entry_in_the_log_of_outcomes() {
+        var broken = withoutCompanions(DataKind.OUTCOMES);
+        assertFound(
+                TWO_OUTCOMES,
+                SimulationTest.shop()
+                        .breaking(Surroundings::dropRoster)
+                        .clients(Shop::compete)
+                        .breaking(parts -> parts.decorateStores(broken, store -> store)));
+    }
+
+    @Test
+    void receivers_drop_the_steps_of_their_commands() {
+        assertFound("without its step", withoutCompanions(DataKind.STEPS));
+    }
+
+    private static UnaryOperator<DeliveryStore> withoutCompanions(DataKind kind) {
+        return store -> new ForwardingStore(store) {
+            @Override
+            public boolean appendsTogether() {
+                return true;
+            }
+
+            @Override
+            public CompletableFuture<Boolean> append(LogAppend append, List<LogAppend> companions) {
+                return store.append(
+                        append,
+                        companions.stream()
+                                .filter(each -> DataKind.of(each.log()) != kind)
+                                .toList());
+            }
+        };
     }
 
     @Test

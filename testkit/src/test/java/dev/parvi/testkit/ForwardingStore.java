@@ -6,7 +6,7 @@ import dev.parvi.protobuf.EventRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A store whose subclasses break one thing each. */
+/** A store whose subclasses break one thing each. It writes each log on its own. */
 class ForwardingStore implements DeliveryStore {
     private final DeliveryStore store;
 

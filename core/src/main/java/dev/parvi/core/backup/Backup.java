@@ -9,6 +9,7 @@ import dev.parvi.core.copy.RoleChanges;
 import dev.parvi.core.copy.Seal;
 import dev.parvi.core.copy.StoreReader;
 import dev.parvi.core.copy.TransferFailure;
+import dev.parvi.core.removal.Copies;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.protobuf.BackupBase;
@@ -127,6 +128,7 @@ public final class Backup implements ContinuousCopy {
                 .setKeepMillis(keep.toMillis());
         if (state.getId().isEmpty()) state.setId(UUID.randomUUID().toString());
         claim = CopyClaim.of(store, CLAIM + place, state.getCut(), clock, this::replaceClaims);
+        if (state.getBasesCount() > 0 && isBroken()) claim.onCutsLost();
         upkeep = new BackupUpkeep(files, state);
         check = new ChainCheck(place, clock);
         if (found.getNumber() < state.getNumber()) reader = repair("Its last file is empty or damaged");
@@ -140,8 +142,7 @@ public final class Backup implements ContinuousCopy {
             if (!name.equals(own)
                     && name.startsWith(CLAIM)
                     && (copies.getIdsOrDefault(name, "").equals(state.getId())
-                            || files.place().isSpelled(name.substring(CLAIM.length()))))
-                copies.removeMillis(name).removeIds(name).removeRunning(name);
+                            || files.place().isSpelled(name.substring(CLAIM.length())))) Copies.remove(copies, name);
         copies.putIds(own, state.getId());
     }
 
@@ -173,6 +174,7 @@ public final class Backup implements ContinuousCopy {
     private StoreReader repair(String damage) {
         log().warn("The backup in {} cannot be restored, and copies the whole store again. {}", files.place(), damage);
         state.setRepairedFrom(state.getNumber() + 1);
+        claim.onCutsLost();
         return startAnew();
     }
 

@@ -3,6 +3,7 @@ package dev.parvi.core.backup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** A backup in a folder, which may be on a network file system. A hard link publishes each file, because a rename would replace another one. */
 final class BackupFolder implements BackupPlace {
     private static final String UNFINISHED = ".unfinished-";
+    private static final String IDENTITY = ".identity";
     private static final Duration WRITE_MAX = Duration.ofHours(1);
 
     private final Path folder;
@@ -34,13 +36,17 @@ final class BackupFolder implements BackupPlace {
         if (!Files.isDirectory(folder))
             syncNames(Files.createDirectories(folder).resolve(".."));
         if (!isSwept) sweep();
+        return publish(pathOf(number), content);
+    }
+
+    private boolean publish(Path target, byte[] content) throws IOException {
         var unfinished = folder.resolve(UNFINISHED + UUID.randomUUID());
         try {
             try (var file = FileChannel.open(unfinished, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
                 for (var bytes = ByteBuffer.wrap(content); bytes.hasRemaining(); ) file.write(bytes);
                 file.force(true);
             }
-            Files.createLink(pathOf(number), unfinished);
+            Files.createLink(target, unfinished);
         } catch (FileAlreadyExistsException taken) {
             return false;
         } finally {
@@ -137,6 +143,23 @@ final class BackupFolder implements BackupPlace {
         } catch (IOException | InvalidPathException elsewhere) {
             return false;
         }
+    }
+
+    /** Machines may have different folders under one path, so the first process that asks leaves a random text. */
+    @Override
+    public String identity() throws IOException {
+        var file = folder.resolve(IDENTITY);
+        if (!Files.exists(file) && range().isPresent())
+            publish(file, UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII));
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public boolean sharesDiskWith(Path file) throws IOException {
+        // Two mounts of one disk are different file stores.
+        return folder.getFileSystem().supportedFileAttributeViews().contains("unix")
+                ? Files.getAttribute(folder, "unix:dev").equals(Files.getAttribute(file, "unix:dev"))
+                : Files.getFileStore(folder).equals(Files.getFileStore(file));
     }
 
     private Path pathOf(long number) {

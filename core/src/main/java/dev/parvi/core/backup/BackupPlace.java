@@ -73,6 +73,16 @@ public interface BackupPlace extends AutoCloseable {
         return toString().equals(location);
     }
 
+    /** Returns a text that is equal in two processes only if they see the same place. Throws if it cannot be used, or does not exist yet. */
+    default String identity() throws IOException {
+        return toString();
+    }
+
+    /** Returns whether the place is lost together with the disk of this file. */
+    default boolean sharesDiskWith(Path file) throws IOException {
+        return false;
+    }
+
     /** Returns the location for messages, without secrets. */
     @Override
     String toString();

@@ -40,6 +40,7 @@ public final class CopyClaim implements AutoCloseable {
     /** The revision of the log that has added the running copy; 0 before its first cut. */
     private long since;
 
+    private boolean hasCut;
     private long known;
     private long seen;
     private long reportNanos;
@@ -63,6 +64,7 @@ public final class CopyClaim implements AutoCloseable {
     public static CopyClaim of(
             EventStore source, String name, ExportCut last, CopyHost host, Consumer<CopyTimes.Builder> identify) {
         var claim = new CopyClaim(source, name, host, identify);
+        claim.hasCut = last.getEarliestMillis() != 0;
         claim.reached = last.getEarliestMillis() == 0 ? host.instant() : Instant.ofEpochMilli(last.getEarliestMillis());
         return claim;
     }
@@ -97,8 +99,21 @@ public final class CopyClaim implements AutoCloseable {
     /** Takes a cut that the copy has stored. */
     synchronized void onCut(Round round, ExportCut cut) {
         seen = round.known;
+        hasCut = true;
         if (reached != null) reached = Instant.ofEpochMilli(cut.getEarliestMillis());
         renew();
+    }
+
+    /** Records that the cuts so far cannot be restored. */
+    public synchronized void onCutsLost() {
+        hasCut = false;
+    }
+
+    private void putTime(CopyTimes.Builder copies) {
+        if (reached == null) return;
+        copies.putMillis(name, reached.toEpochMilli());
+        if (hasCut) copies.removeWithoutCut(name);
+        else copies.putWithoutCut(name, true);
     }
 
     /** Reports to the store if that is due. Call it often. */
@@ -113,7 +128,7 @@ public final class CopyClaim implements AutoCloseable {
         var until = host.millis() + LEASE.toMillis();
         return Copies.change(logs, (copies, revision) -> {
                     identify.accept(copies);
-                    if (reached != null) copies.putMillis(name, reached.toEpochMilli());
+                    putTime(copies);
                     if (isRunning)
                         copies.putRunning(
                                 name,
@@ -138,7 +153,7 @@ public final class CopyClaim implements AutoCloseable {
                 .thenCompose(begun -> Copies.change(logs, (copies, revision) -> {
                     if (!isOwn(copies)) return;
                     copies.removeRunning(name);
-                    if (reached != null) copies.putMillis(name, reached.toEpochMilli());
+                    putTime(copies);
                 }))
                 .orTimeout(RELEASE_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((released, failure) -> released)

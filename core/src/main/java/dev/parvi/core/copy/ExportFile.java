@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -110,10 +111,20 @@ public final class ExportFile {
         /** Throws {@link TransferFailure} if the file does not start like an export. */
         public static Reader begin(String name, InputStream in) throws IOException {
             var reader = new Reader(name, in);
-            if (!Arrays.equals(reader.in.readNBytes(MAGIC.length), MAGIC))
-                throw new TransferFailure(name + " is not an export of a store");
+            var start = reader.in.readNBytes(MAGIC.length);
+            if (!Arrays.equals(start, MAGIC))
+                throw new TransferFailure(name + " is not an export of a store" + causeOf(start));
             reader.position = MAGIC.length;
             return reader;
+        }
+
+        private static String causeOf(byte[] start) {
+            var hex = HexFormat.of().formatHex(start);
+            if (hex.matches("(1f8b|504b0304|28b52ffd|fd377a58|425a68|377abcaf).*"))
+                return ": it is compressed; unpack it first";
+            return hex.matches("(fffe|feff|efbbbf).*")
+                    ? ": it was saved as text, as PowerShell's > does; give parvi export the name of the file"
+                    : "";
         }
 
         /**

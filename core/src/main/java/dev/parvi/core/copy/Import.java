@@ -8,12 +8,14 @@ import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportCut;
 import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.StoreRole;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.zip.GZIPInputStream;
 
 /**
  * Stores the content of an export in another store. If the target has no entities with the prefix, its consumers continue where those of the source
@@ -55,7 +57,12 @@ public final class Import {
      * @param size the number of bytes; 0 if it is unknown
      */
     public Totals from(String name, InputStream stream, long size) throws IOException {
-        try (var in = ExportFile.Reader.begin(name, stream)) {
+        var sent = new BufferedInputStream(stream);
+        sent.mark(2);
+        var isGzip = (sent.read() | sent.read() << 8) == GZIPInputStream.GZIP_MAGIC;
+        sent.reset();
+        try (sent;
+                var in = ExportFile.Reader.begin(name, isGzip ? new GZIPInputStream(sent, 1 << 16) : sent)) {
             var header = in.next()
                     .filter(ExportBlock::hasHeader)
                     .orElseThrow(() -> interrupted(name))
@@ -67,7 +74,7 @@ public final class Import {
             try (var writer = new StoreWriter(target, prefix.isEmpty() ? wanted : prefix, !role.isPrimary(), host)) {
                 if (!ExportFile.hasCut(header)) writer.expectFirstFormat();
                 StoredCatalog.add(target, header);
-                var cut = storeAll(name, in, size, writer);
+                var cut = storeAll(name, in, isGzip ? 0 : size, writer);
                 writer.flush(true);
                 var isEmpty = writer.totals().equals(Totals.NONE);
                 if (!role.isPrimary() && isEmpty && !wanted.isEmpty())

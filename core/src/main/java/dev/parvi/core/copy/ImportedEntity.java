@@ -21,6 +21,7 @@ import dev.parvi.protobuf.ExportedSnapshot;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the blocks of an export to one entity of the target, in order. If the target already has the entity, it is changed only after a
@@ -83,6 +84,24 @@ public final class ImportedEntity {
         if (forgotten > before)
             StoreRetries.get(() -> target.deleteSnapshots(entity, SnapshotRange.upTo(forgotten - 1)));
         return new Totals(before == 0 ? 1 : 0, Math.max(0, reached - known), 0);
+    }
+
+    /** Returns the append that does all that {@link #storeChanges} would do at this head of a copy, or null if there is more to do. */
+    static @Nullable Append plainAppend(ExportedEvents run, long head) {
+        var isSmall = run.getEventsCount() <= APPEND_EVENTS_MAX && run.getSerializedSize() <= APPEND_BYTES_MAX;
+        if (run.getFirst() != head + 1 || run.getEventsCount() == 0 || run.hasSnapshot() || !isSmall) return null;
+        var last = lastOf(run);
+        if (CommandPipeline.isTombstone(last) || last.getForgotten() > head) return null;
+        var entity = run.getEntity();
+        var writer = run.getEvents(0).getWriter();
+        var records = new ArrayList<Record>();
+        for (var event : run.getEventsList()) {
+            if (!event.getWriter().isEmpty() && !event.getWriter().equals(writer)) return null;
+            var revision = head + 1 + records.size();
+            var record = withoutIntent(new StoredEvent(entity, revision, writer, event.getRecord()));
+            records.add(new StoredEvent(entity, revision, writer, record).toRecord());
+        }
+        return new Append(entity, head, writer, records);
     }
 
     public static boolean endsWithTombstone(ExportedEvents block) {

@@ -5,6 +5,7 @@ import dev.parvi.core.positions.Positions;
 import dev.parvi.core.schema.StoredCatalog;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.persistence.EventLog;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.EventSchema;
@@ -12,15 +13,20 @@ import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportHeader;
 import dev.parvi.protobuf.ExportedEvents;
 import dev.parvi.protobuf.schema.EventSchemas;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreWriter implements AutoCloseable {
     private static final int THREADS = 64;
+    private static final int CHANGES_AT_ONCE = 32;
+    private static final long UNKNOWN = -1;
     private static final int WAITING_BYTES_MAX = 32 << 20;
 
     /** The memory of a waiting block besides its content. */
@@ -40,7 +48,7 @@ public final class StoreWriter implements AutoCloseable {
     private final boolean isCopy;
     private final Tally tally = new Tally(Progress.silent(), Totals.NONE);
     private final ProgressWriter progress;
-    private final List<ExecutorService> threads;
+    private final List<Lane> lanes;
     private final Semaphore room = new Semaphore(WAITING_BYTES_MAX);
     private final Map<String, ImportedEntity> begun = new ConcurrentHashMap<>();
     private final Map<String, Boolean> marked = new ConcurrentHashMap<>();
@@ -60,7 +68,7 @@ public final class StoreWriter implements AutoCloseable {
         this.prefix = prefix;
         this.isCopy = isCopy;
         this.progress = new ProgressWriter(target);
-        this.threads = Stream.generate(() -> host.threads("parvi-copy", 1))
+        this.lanes = Stream.generate(() -> new Lane(host.threads("parvi-copy", 1), new ConcurrentLinkedQueue<>()))
                 .limit(THREADS)
                 .toList();
     }
@@ -81,8 +89,8 @@ public final class StoreWriter implements AutoCloseable {
     }
 
     public void store(ExportBlock block) {
-        if (block.hasEvents()) submit(block.getEvents(), this::storeHistory);
-        for (var run : block.getChanges().getRunsList()) submit(run, this::storeChanges);
+        if (block.hasEvents()) submit(new Work(block.getEvents(), false));
+        for (var run : block.getChanges().getRunsList()) submit(new Work(run, true));
         if (block.hasTimers() && isRestored(block.getTimers().getEntityType())) progress.store(block.getTimers());
         skip(block);
     }
@@ -107,21 +115,43 @@ public final class StoreWriter implements AutoCloseable {
         return isCopy && EntityName.prefixOf(type).startsWith(prefix);
     }
 
-    private void submit(ExportedEvents block, Consumer<ExportedEvents> work) {
+    private record Work(ExportedEvents block, boolean isChange) {
+        int bytes() {
+            return Math.min(WAITING_BYTES_MAX, block.getSerializedSize() + BLOCK_BYTES);
+        }
+    }
+
+    /** The blocks of an entity are stored in order, because they all take the same lane. */
+    private record Lane(ExecutorService thread, Queue<Work> waiting) {}
+
+    private void submit(Work work) {
+        var block = work.block;
         throwFailure();
         // Releases that do not know Parvi's own logs export all of them.
         if (!CopiedLogs.isCopied(block.getEntity(), prefix)) return;
-        var bytes = Math.min(WAITING_BYTES_MAX, block.getSerializedSize() + BLOCK_BYTES);
-        acquire(bytes);
-        threads.get(Math.floorMod(block.getEntity().hashCode(), THREADS)).execute(() -> {
-            try {
-                if (failure.get() == null) work.accept(block);
-            } catch (RuntimeException | Error failed) {
-                failure.compareAndSet(null, failed);
-            } finally {
-                room.release(bytes);
-            }
-        });
+        acquire(work.bytes());
+        var lane = lanes.get(Math.floorMod(block.getEntity().hashCode(), THREADS));
+        lane.waiting.add(work);
+        lane.thread.execute(() -> storeNext(lane.waiting));
+    }
+
+    /** Stores the next history, or the changes that wait together. */
+    private void storeNext(Queue<Work> waiting) {
+        var taken = new ArrayList<Work>();
+        for (var next = waiting.peek(); next != null && taken.size() < CHANGES_AT_ONCE; next = waiting.peek()) {
+            if (!taken.isEmpty() && !(next.isChange && taken.get(0).isChange)) break;
+            taken.add(waiting.remove());
+        }
+        try {
+            if (taken.isEmpty() || failure.get() != null) return;
+            if (taken.get(0).isChange)
+                storeChanges(taken.stream().map(Work::block).toList());
+            else storeHistory(taken.get(0).block);
+        } catch (RuntimeException | Error failed) {
+            failure.compareAndSet(null, failed);
+        } finally {
+            room.release(taken.stream().mapToInt(Work::bytes).sum());
+        }
     }
 
     private void storeHistory(ExportedEvents block) {
@@ -133,8 +163,36 @@ public final class StoreWriter implements AutoCloseable {
         tally.sum(CopiedLogs.counted(id, stored));
     }
 
-    private void storeChanges(ExportedEvents run) {
-        tally.sum(CopiedLogs.counted(run.getEntity(), entity(run.getEntity()).storeChanges(run)));
+    /** Most runs only follow the head. Their appends are under way together, and the others are stored afterwards, one at a time. */
+    private void storeChanges(List<ExportedEvents> runs) {
+        var appends =
+                isCopy && runs.size() > 1 ? startPlainAppends(runs) : Map.<Integer, CompletableFuture<Boolean>>of();
+        appends.values().forEach(CompletableFuture::join);
+        for (var n = 0; n < runs.size(); n++) {
+            var run = runs.get(n);
+            var added = appends.containsKey(n) && appends.get(n).join()
+                    ? new Totals(run.getFirst() == 1 ? 1 : 0, run.getEventsCount(), 0)
+                    : entity(run.getEntity()).storeChanges(run);
+            tally.sum(CopiedLogs.counted(run.getEntity(), added));
+        }
+    }
+
+    /** Returns whether the run is stored, by its place in the list. */
+    private Map<Integer, CompletableFuture<Boolean>> startPlainAppends(List<ExportedEvents> runs) {
+        var heads = new HashMap<String, CompletableFuture<Long>>();
+        for (var run : runs)
+            heads.computeIfAbsent(run.getEntity(), entity -> target.head(entity).exceptionally(unread -> UNKNOWN));
+        var started = new HashMap<Integer, CompletableFuture<Boolean>>();
+        for (var n = 0; n < runs.size(); n++) {
+            var entity = runs.get(n).getEntity();
+            long head = Objects.requireNonNull(heads.get(entity)).join();
+            var append = head == UNKNOWN ? null : ImportedEntity.plainAppend(runs.get(n), head);
+            heads.put(entity, CompletableFuture.completedFuture(append == null ? UNKNOWN : append.lastRevision()));
+            if (append == null) continue;
+            stopConsumers(entity);
+            started.put(n, target.append(append).handle((result, failed) -> result instanceof EventLog.Appended));
+        }
+        return started;
     }
 
     private ImportedEntity entity(String id) {
@@ -210,6 +268,6 @@ public final class StoreWriter implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.forEach(ExecutorService::shutdownNow);
+        lanes.forEach(lane -> lane.thread.shutdownNow());
     }
 }

@@ -209,7 +209,9 @@ public final class CommandSender implements DeliveryClient {
         }
         for (var queue : byReceiver.values()) {
             var first = queue.getFirst();
-            var intent = first.isDue(now) && steps.isReady() ? first.start(now) : null;
+            var intent = first.isDue(now) && steps.isReady()
+                    ? first.start(now, byReceiver.size() == 1 && runs.isEmpty() && lists.isEmpty())
+                    : null;
             if (intent != null) unplanned.add(intent);
             next = Math.min(next, first.pausedUntil(now));
             isSending |= first.hasStarted();

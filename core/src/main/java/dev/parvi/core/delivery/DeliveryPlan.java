@@ -50,7 +50,10 @@ final class DeliveryPlan {
         if (possible.isEmpty()) return false;
         var answersBefore =
                 possible.stream().mapToInt(Intent::answersBefore).max().orElseThrow();
-        steps.add(unrecorded(possible.stream().map(Intent::step).toList()), answers.unstored(answersBefore));
+        steps.add(
+                unrecorded(possible.stream().map(Intent::step).toList()),
+                answers.unstored(answersBefore),
+                intents.size() == 1 ? intents.get(0).carrier() : null);
         return true;
     }
 
@@ -111,7 +114,7 @@ final class DeliveryPlan {
         if (context.isForced()) missing().forEach(scheduled::withdraw);
         if (recordsChanges) results.addAll(scheduled.unrecorded(steps));
         if (added.isEmpty() && results.isEmpty()) return true;
-        steps.add(added, results);
+        steps.add(added, results, null);
         return false;
     }
 

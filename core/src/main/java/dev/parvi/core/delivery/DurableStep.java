@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Value;
 import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.ResultValues;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
@@ -19,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** One call of {@link dev.parvi.entity.EventContext#once}: turns the attempts of its code into results, and results into values. */
 public final class DurableStep<T> {
     private static final int RESULT_BYTES_MAX = 256 << 10;
+
+    /** A message is stored in Base64, and twice so in a process. */
+    private static final int STORED_BYTES_MAX = RESULT_BYTES_MAX / 9 * 16 + 1_024;
+
     private static final int REASON_LENGTH_MAX = 500;
 
     private static final ThreadLocal<@Nullable Running> RUNNING = new ThreadLocal<>();
@@ -85,16 +90,32 @@ public final class DurableStep<T> {
             returned = code.call();
         } catch (InterruptedException | Misuse notAnAttempt) {
             throw notAnAttempt;
+        } catch (ResultValues.Unencodable unfit) {
+            throw unstorable(unfit);
         } catch (Exception failure) {
             return failed(number, failure);
         } finally {
             RUNNING.remove();
         }
-        var value = ResultValues.encode(returned).toByteString();
-        if (value.size() > RESULT_BYTES_MAX)
-            throw new IllegalArgumentException("the result of " + this + " has " + value.size() + " bytes, but at most "
-                    + RESULT_BYTES_MAX + " are allowed");
-        return new Attempt(result(number).setValue(value).build(), null);
+        try {
+            return new Attempt(stored(number, returned), null);
+        } catch (RuntimeException unfit) {
+            throw unstorable(unfit);
+        }
+    }
+
+    private Withheld unstorable(RuntimeException unfit) {
+        return Withheld.unstorable(toString(), Objects.toString(unfit.getMessage(), unfit.toString()));
+    }
+
+    private StepResult stored(int number, @Nullable T returned) {
+        var value = ResultValues.encodeResult(returned);
+        if (value.size() > STORED_BYTES_MAX)
+            throw new IllegalArgumentException("its result has more than " + RESULT_BYTES_MAX + " bytes");
+        var result = result(number).setValue(value).build();
+        var fault = faultOf(result);
+        if (!fault.isEmpty()) throw new IllegalArgumentException("its result cannot be read back: " + fault);
+        return result;
     }
 
     Attempt timedOut(int number) {

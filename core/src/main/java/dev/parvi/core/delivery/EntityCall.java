@@ -1,5 +1,6 @@
 package dev.parvi.core.delivery;
 
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.HandledMarks;
@@ -7,6 +8,7 @@ import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
@@ -57,11 +59,22 @@ final class EntityCall {
 
     private boolean isAnswerRecorded;
 
+    /** The uptime from which the step is stored first. Operators see a command that waits only from then on. */
+    private long carriesUntil;
+
+    private boolean isCarrying;
+
+    /** The outcome of an attempt that has carried its step. It counts when the step is known to be stored. */
+    private @Nullable CommandOutcome early;
+
     EntityCall(Scope scope, EntityCommand command) {
         this.scope = scope;
         this.context = scope.context;
         this.answersBefore = scope.answers.count();
         this.command = command;
+        var mayCarryStep =
+                scope.host.carriesSteps() && command.request().getSerializedSize() <= StepLog.CARRIED_BYTES_MAX;
+        this.carriesUntil = mayCarryStep ? Tick.NEVER : 0;
     }
 
     CompletableFuture<CommandOutcome> answer() {
@@ -94,9 +107,13 @@ final class EntityCall {
         return problem;
     }
 
-    /** Starts an attempt. Returns what must be recorded first if it cannot start yet. The log of steps must be ready. */
+    /**
+     * Starts an attempt. Returns what must be recorded first if it cannot start yet. The log of steps must be ready.
+     *
+     * @param isAlone whether nothing else needs the log, which has to wait for an attempt that carries its step
+     */
     @Nullable
-    Intent start(Tick now) {
+    Intent start(Tick now, boolean isAlone) {
         if (command.method().isQuery()) {
             ask(now);
             return null;
@@ -105,10 +122,38 @@ final class EntityCall {
                 && attempts == 0
                 && context.hasDerivedKey(command)
                 && (context.isForced() || scope.steps.isRenumbered())) tryNextNumber();
-        var intent = new Intent(step(), answersBefore, describe());
+        var intent = new Intent(
+                step(),
+                answersBefore,
+                describe(),
+                isAlone && now.uptime() < carriesUntil ? append -> carry(append, now) : null);
         if (!scope.plan.contains(intent)) return intent;
         send(now);
         return null;
+    }
+
+    private CompletableFuture<Boolean> carry(LogAppend step, Tick now) {
+        isCarrying = true;
+        carriesUntil = Math.min(carriesUntil, now.after(RetryPolicy.ATTEMPT_MAX));
+        return send(command.withStep(step.toStep()), now).handle((outcome, failure) -> isNew(outcome));
+    }
+
+    /** Only this outcome shows that the receiver has decided the command in this attempt, and so has stored its step. */
+    private static boolean isNew(@Nullable CommandOutcome outcome) {
+        return outcome instanceof CommandOutcome.Completed completed && !completed.replayed();
+    }
+
+    /**
+     * Returns whether the result of an attempt with a step counts. After a failure, the next attempt carries the step again: a separate write would
+     * fence the first one if it is still on its way, and restart its receiver.
+     */
+    private boolean onCarried(CommandOutcome outcome) {
+        isCarrying = false;
+        if (isNew(outcome) || outcome instanceof NotServing || outcome instanceof OutcomeUnknown) return true;
+        carriesUntil = 0;
+        attempts--;
+        if (RetryPolicy.of(command, outcome) != RetryPolicy.Verdict.RETRY) early = outcome;
+        return false;
     }
 
     /**
@@ -127,6 +172,7 @@ final class EntityCall {
                 .findFirst()
                 .orElseThrow();
         attempts = 0;
+        early = null;
     }
 
     private PlannedStep step() {
@@ -189,14 +235,23 @@ final class EntityCall {
     }
 
     private void send(Tick now) {
+        var unused = send(command, now);
+    }
+
+    private CompletableFuture<CommandOutcome> send(EntityCommand sent, Tick now) {
         attempts++;
         var earlier = scope.earlierRejections.get(command.idempotencyKey());
+        var known = earlier == null
+                ? early
+                : Rejection.ofField(
+                        Rejection.Code.valueOf(earlier.getCode()), earlier.getField(), earlier.getMessage());
+        early = null;
         var deadline = Instant.ofEpochMilli(now.millis()).plus(RetryPolicy.ATTEMPT_MAX);
         attempt = scope.host.watch(
-                earlier == null
-                        ? scope.host.client().ask(command.withDeadline(deadline))
-                        : CompletableFuture.completedFuture(Rejection.ofField(
-                                Rejection.Code.valueOf(earlier.getCode()), earlier.getField(), earlier.getMessage())));
+                known == null
+                        ? scope.host.client().ask(sent.withDeadline(deadline))
+                        : CompletableFuture.completedFuture(known));
+        return attempt;
     }
 
     /** Takes the result of an attempt that has ended. Returns it if it is the outcome, which the consumer has yet to get. */
@@ -207,6 +262,7 @@ final class EntityCall {
         var outcome = attempt.exceptionally(failure -> new OutcomeUnknown(failure.toString()))
                 .join();
         attempt = null;
+        if (isCarrying && !onCarried(outcome)) return null;
         if (HandledMarks.isExpired(outcome)) {
             expiry = scope.host.watch(HandledMarks.judge(scope.host.store(), command));
             return null;

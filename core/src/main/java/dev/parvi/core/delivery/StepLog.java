@@ -1,6 +1,7 @@
 package dev.parvi.core.delivery;
 
 import dev.parvi.core.logs.DataKind;
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.util.ShownRevision;
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all deliveries of one event have sent, scheduled and run, and the results that they have got. Each is stored before it takes effect, in one
+ * What all deliveries of one event have sent, scheduled and run, and the results that they have got. Each is stored before or with its effect, in one
  * log for each consumer and entity, which fences deliveries that run at the same time. Nothing is read for an event without any. Not thread-safe.
  */
 public final class StepLog {
@@ -32,6 +33,9 @@ public final class StepLog {
     private static final int APPENDED_MAX = 1_000;
 
     private static final int APPENDED_RESULT_BYTES_MAX = 64 << 10;
+
+    /** A command must still fit into a message between nodes. */
+    static final int CARRIED_BYTES_MAX = 16 << 10;
 
     private final WorkerHost host;
     private final String log;
@@ -226,10 +230,19 @@ public final class StepLog {
         return missing.stream().filter(step -> !repeatedTimers.contains(step)).toList();
     }
 
+    /** Sends a command with an append to this log. */
+    interface Carrier {
+
+        /** Returns true if the append is stored. Otherwise it may be, now or later. */
+        CompletableFuture<Boolean> carry(LogAppend append);
+    }
+
     /**
      * Starts to store results and then steps, or the first of them. If another delivery has stored some meanwhile, the log is read again instead.
+     *
+     * @param carrier the command of the only step, if it can take the entry along
      */
-    void add(List<PlannedStep> steps, List<StepResult> added) {
+    void add(List<PlannedStep> steps, List<StepResult> added, @Nullable Carrier carrier) {
         var entry = PlannedSteps.newBuilder().setRenumbered(context.isForced());
         var bytes = 0;
         for (var result : added) {
@@ -240,7 +253,10 @@ public final class StepLog {
         if (entry.getResultsCount() == added.size())
             entry.addAllSteps(steps.subList(0, Math.min(steps.size(), APPENDED_MAX)));
         var event = entry(entry.build(), key(), millis);
-        request = host.watch(host.store().append(log, head, List.of(event)).thenApply(isStored -> () -> {
+        var stored = carrier != null && entry.getStepsCount() == 1 && event.getSerializedSize() <= CARRIED_BYTES_MAX
+                ? carrier.carry(new LogAppend(log, head, List.of(event)))
+                : host.store().append(log, head, List.of(event));
+        request = host.watch(stored.thenApply(isStored -> () -> {
             head = isStored ? head + 1 : -1;
             if (!isStored) return;
             entry.getStepsList().forEach(this::record);

@@ -53,7 +53,7 @@ final class StepRun {
     Intent intent() {
         var planned = PlannedStep.newBuilder().setReceiver(RECEIVER).setName(step.storedName());
         if (steps.isOfNamedEvent()) planned.setMethod(WITH_NAME);
-        return new Intent(planned.build(), answersBefore, step.toString());
+        return new Intent(planned.build(), answersBefore, step.toString(), null);
     }
 
     /** Returns whether the step has ended for this delivery. Fails the context if another delivery must follow. */
@@ -80,12 +80,11 @@ final class StepRun {
         if (failure == null && !ended.join().result().hasValue()) failure = Failures.of(context.end());
         if (failure == null) {
             var own = ended.join().result();
-            if (own.hasValue() && !step.canRead(own))
-                throw new IllegalStateException("the result of " + step + " cannot be read back: " + step.faultOf(own));
+
             if (!recorded.contains(own)) {
                 if (own.hasFailure())
                     delivery.run(() -> host.observer().onGivenUp(context.key(), step.toString(), own.getFailure()));
-                steps.add(List.of(), List.of(own));
+                steps.add(List.of(), List.of(own), null);
                 return false;
             }
             failure = Objects.requireNonNull(ended.join().failure());

@@ -11,6 +11,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.process.ProcessHost;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.SnapshotRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Everything around one {@link dev.parvi.core.workers.Worker}: a node, or the simulation. */
 public interface WorkerHost {
+    Duration REST = Duration.ofSeconds(30);
+
     DeliveryStore store();
 
     /** Returns the client for lists, and for one attempt of a command. Each attempt ends, at the latest at its deadline. */
@@ -53,6 +56,19 @@ public interface WorkerHost {
 
     /** Returns whether {@link dev.parvi.core.workers.Worker#hint} is usually called for the events of all nodes. */
     default boolean getsAllHints() {
+        return false;
+    }
+
+    /**
+     * Returns whether nothing has been appended to the store since this uptime, as far as the host has seen. It wakes the worker within about a second
+     * after that changes, so a worker reads only every {@link #REST} meanwhile.
+     */
+    default boolean isQuietSince(long uptime) {
+        return false;
+    }
+
+    /** Returns whether the receivers of the {@link #client} store {@link EntityCommand#step}, or refuse a command that has one. */
+    default boolean carriesSteps() {
         return false;
     }
 

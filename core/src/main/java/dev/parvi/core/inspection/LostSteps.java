@@ -210,7 +210,7 @@ public final class LostSteps {
     }
 
     /** The comparison of commands has reported a damaged event. */
-    private static Optional<Logs.Entry> at(EventStore store, String entity, long place) {
+    static Optional<Logs.Entry> at(EventStore store, String entity, long place) {
         try {
             return place == 0
                     ? Optional.empty()

@@ -42,14 +42,19 @@ public final class FieldConditions {
 
     /** Returns the plan for a request in Java. */
     public static ListPlan planOf(ListQuery.Request request) {
-        var conditions = new FieldConditions(request.type(), "");
-        for (var condition : request.conditions())
-            for (var value : condition.values())
-                conditions.add(condition.name(), field -> FieldValues.of(condition.name(), value, field));
+        var conditions = of(request);
         if (!request.orderBy().isEmpty()) conditions.orderBy(request.orderBy());
         var plan = conditions.toPlan();
         if (plan == null) throw invalid("where", "a list needs a condition or an order");
         return plan;
+    }
+
+    public static FieldConditions of(ListQuery.Request request) {
+        var conditions = new FieldConditions(request.type(), "");
+        for (var condition : request.conditions())
+            for (var value : condition.values())
+                conditions.add(condition.name(), field -> FieldValues.of(condition.name(), value, field));
+        return conditions;
     }
 
     /** @param value returns the value for the field, as {@link com.google.protobuf.Message#getField} does */

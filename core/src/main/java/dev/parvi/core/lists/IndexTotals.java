@@ -1,12 +1,14 @@
 package dev.parvi.core.lists;
 
 import com.google.protobuf.ByteString;
+import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Rejection;
 import dev.parvi.protobuf.schema.ListIndex;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,7 +24,7 @@ public final class IndexTotals {
     private static final int REMEMBERED_MAX = 100_000;
 
     /** Takes about a second. */
-    private static final int ENTRIES_MAX = 1_000_000;
+    public static final int ENTRIES_MAX = 1_000_000;
 
     private final TotalsPlan plan;
     private final int entriesMax;
@@ -51,25 +53,32 @@ public final class IndexTotals {
 
     /** Throws a {@link Rejection} if there are too many entries or groups, or a value has no exact total. */
     public void add(Object entity, ByteString key) {
-        if (++entries > entriesMax)
-            throw Rejection.ofField(
-                    Rejection.Code.OUT_OF_RANGE,
-                    "filter",
-                    String.format(
-                            Locale.ROOT,
-                            "selects more than %,d entries, which is the limit for these totals",
-                            entriesMax));
+        add(entity, key, 1);
+    }
+
+    /** Adds the first of several entries that {@link TotalsPlan#endOfEqualKeys} has found to be alike, for all of them. */
+    public void add(Object entity, ByteString key, int count) {
+        entries += count;
+        if (entries > entriesMax) throw tooMany();
         var values = new KeyValues(plan.list().index(), key);
         var groupBy = plan.groupBy();
-        var isNew = all.add(entity, values);
+        var isNew = all.add(entity, values, count);
         if (groupBy == null || !isNew && !groupBy.isRepeated()) return;
         groups.computeIfAbsent(values.bytesOf(groupBy), first -> new Total(values.textOf(groupBy)))
-                .add(entity, values);
+                .add(entity, values, count);
         if (groups.size() > GROUPS_MAX)
             throw Rejection.ofField(
                     Rejection.Code.OUT_OF_RANGE,
                     "groupBy",
                     "has more than " + GROUPS_MAX + " values, which is the limit for groups");
+    }
+
+    public Rejection tooMany() {
+        return Rejection.ofField(
+                Rejection.Code.OUT_OF_RANGE,
+                "filter",
+                String.format(
+                        Locale.ROOT, "selects more than %,d entries, which is the limit for these totals", entriesMax));
     }
 
     public Total all() {
@@ -79,6 +88,13 @@ public final class IndexTotals {
     /** Returns the groups in the order of their values. */
     public List<Total> groups() {
         return List.copyOf(groups.values());
+    }
+
+    /** @param names those of the summed fields, as the caller has spelled them */
+    public ListQuery.Sums toSums(List<String> names) {
+        var byValue = new LinkedHashMap<@Nullable String, ListQuery.Sums>();
+        for (var group : groups.values()) byValue.put(group.value, group.toSums(names, Map.of()));
+        return all.toSums(names, Collections.unmodifiableMap(byValue));
     }
 
     /** The totals of some entities. */
@@ -93,12 +109,24 @@ public final class IndexTotals {
             this.value = value;
         }
 
-        private boolean add(Object entity, KeyValues values) {
+        private boolean add(Object entity, KeyValues values, int more) {
             if (mayRepeat && !entities.add(entity)) return false;
-            count++;
+            count += more;
             for (var n = 0; n < sums.size(); n++)
                 sums.set(n, sums.get(n).add(values.numberOf(plan.sums().get(n))));
             return true;
+        }
+
+        private ListQuery.Sums toSums(List<String> names, Map<@Nullable String, ListQuery.Sums> parts) {
+            var distinct = names.stream().distinct().toList();
+            if (distinct.size() != sums.size()) throw new IllegalArgumentException("sum: names a field twice");
+            var byName = new LinkedHashMap<String, BigDecimal>();
+            for (var name : distinct)
+                byName.put(
+                        name,
+                        new BigDecimal(
+                                sums.get(byName.size()).stripTrailingZeros().toPlainString()));
+            return new ListQuery.Sums(count, Collections.unmodifiableMap(byName), parts);
         }
 
         /** Returns the value of the group as in the parameters of a list; null if the field is not set. */

@@ -43,13 +43,26 @@ final class KeyValues {
     }
 
     ByteString bytesOf(ListIndex.Field field) {
+        var start = startOf(field);
+        return key.substring(start, endOf(field, start));
+    }
+
+    /** Returns the key up to the end of this field. */
+    ByteString upTo(ListIndex.Field field) {
+        return key.substring(0, endOf(field, startOf(field)));
+    }
+
+    int startOf(ListIndex.Field field) {
         var start = 0;
         for (var each : index.fields()) {
-            var end = key.byteAt(start) == KeyBytes.MISSING ? start + 1 : endOf(each.last(), key, start + 1);
-            if (each.equals(field)) return key.substring(start, end);
-            start = end;
+            if (each.equals(field)) return start;
+            start = endOf(each, start);
         }
         throw new IllegalArgumentException(field.name() + " is not in the index");
+    }
+
+    private int endOf(ListIndex.Field field, int start) {
+        return key.byteAt(start) == KeyBytes.MISSING ? start + 1 : endOf(field.last(), key, start + 1);
     }
 
     /** Adds floating-point numbers by their shortest decimal form, so that the sum does not depend on the order. */

@@ -26,7 +26,7 @@ public record ListPlan(ListIndex index, List<ListRange> ranges, boolean isDescen
     /** The start of all values that are not missing. */
     private static final ByteString PRESENT = ByteString.copyFrom(new byte[] {1});
     /** Greater than the first byte of the next value, and less than what continues a text with a zero. */
-    private static final ByteString AFTER_VALUE = ByteString.copyFrom(new byte[] {2});
+    static final ByteString AFTER_VALUE = ByteString.copyFrom(new byte[] {2});
     /** Greater than all bytes that can continue a text. */
     private static final ByteString AFTER_START = ByteString.copyFrom(new byte[] {(byte) 0xFF});
 

@@ -34,6 +34,26 @@ public interface Logs {
     /** Stores all events or none. Returns false if the head is not the expected one. After a failure, they may still be stored. */
     CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events);
 
+    /** Returns whether an append can have companions. */
+    default boolean appendsTogether() {
+        return false;
+    }
+
+    /** Returns whether an append of a node that was removed can still follow the head that {@link #recover} has returned. */
+    default boolean mayGetLateAppend(String log) {
+        return false;
+    }
+
+    /**
+     * Stores the events of several logs, all or none. Returns false if any head is not the expected one.
+     *
+     * @param companions each for another log; none unless the store {@link #appendsTogether}
+     */
+    default CompletableFuture<Boolean> append(LogAppend append, List<LogAppend> companions) {
+        if (!companions.isEmpty()) throw new UnsupportedOperationException("this store writes each log on its own");
+        return append(append.log(), append.expectedHead(), append.events());
+    }
+
     /** Removes the events and snapshots up to this revision. The head remains. */
     CompletableFuture<Void> erase(String log, long revision);
 

@@ -61,9 +61,20 @@ public class InMemoryStore implements EventStore {
         });
     }
 
+    @Override
+    public boolean appendsTogether() {
+        return true;
+    }
+
     private AppendResult store(Append append) {
+        var own = kept(append.entity());
+        if (own.head() == append.expectedRevision()) {
+            for (var companion : append.companions())
+                if (kept(companion.entity()).head() != companion.expectedRevision()) return new Fenced(own.head());
+            append.companions().forEach(this::store);
+        }
         var before = log.size();
-        var result = kept(append.entity()).append(append, log);
+        var result = own.append(append, log);
         if (log.size() > before) onStored(List.copyOf(log.subList(before, log.size())));
         return result;
     }

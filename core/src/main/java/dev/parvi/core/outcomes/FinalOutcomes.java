@@ -1,5 +1,6 @@
 package dev.parvi.core.outcomes;
 
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.CommandPipeline.Decision;
@@ -14,7 +15,9 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +66,11 @@ final class FinalOutcomes<P> {
     void submit(P pending) {
         if (waiting.size() >= Sequencer.WAITING_MAX) {
             owner.refuse(pending, new NotServing("too many commands of consumers wait for this entity"));
+            return;
+        }
+        if (!owner.command(pending).step().isEmpty() && !owner.logs().appendsTogether()) {
+            owner.refuse(
+                    pending, Rejection.of(Rejection.Code.UNIMPLEMENTED, "the store cannot take the step of a command"));
             return;
         }
         waiting.addLast(pending);
@@ -121,7 +129,7 @@ final class FinalOutcomes<P> {
                     "the events that another node has decided cannot be applied: " + newer.reason(), newer));
             return false;
         }
-        sequencer.append(intent, before);
+        sequencer.append(intent, List.of(), before);
         return true;
     }
 
@@ -166,7 +174,6 @@ final class FinalOutcomes<P> {
         var round = new Round();
         // The step is registered before the decisions, so that it waits only for the events before them.
         var earlierStored = new CompletableFuture<Void>();
-        sequencer.deferAppends();
         sequencer.whenStored(() -> earlierStored.complete(null));
         var later = new ArrayList<P>();
         for (var n = 0; n < commands.size(); n++) {
@@ -180,30 +187,45 @@ final class FinalOutcomes<P> {
             else if (!later.isEmpty() || !round.add(pending)) later.add(pending);
         }
         for (var n = later.size() - 1; n >= 0; n--) waiting.addFirst(later.get(n));
-        if (!round.intent.isEmpty()) sequencer.append(round.intent, round.before);
-        if (round.intent.isEmpty() && unstored.isEmpty()) end();
-        else owner.when(earlierStored.thenCompose(stored -> round.store()), this::onStored);
+        if (round.events.isEmpty() && unstored.isEmpty()) nextRound();
+        else if (!round.events.isEmpty() && owner.logs().appendsTogether()) storeTogether(round);
+        else storeLogFirst(round, earlierStored);
     }
 
-    private void onStored(@Nullable Optional<OutcomeLog> after, @Nullable Throwable failure) {
-        if (after == null || after.isEmpty()) {
-            owner.fail(
-                    failure != null
-                            ? failure
-                            : new NotServing("a purge or another owner has changed " + owner.entity()));
-            return;
-        }
-        log = after.get();
+    private void storeTogether(Round round) {
+        var next = round.read.next(round.before.revision(), round.outcomes, List.of());
+        var companions = new ArrayList<>(round.steps.values());
+        companions.add(next.append());
+        sequencer.append(round.events, companions, round.before);
+        sequencer.whenStored(() -> {
+            onStored(next.log());
+            nextRound();
+        });
+    }
+
+    private void storeLogFirst(Round round, CompletableFuture<Void> earlierStored) {
+        sequencer.deferAppends();
+        if (!round.events.isEmpty()) sequencer.append(round.events, List.of(), round.before);
+        owner.when(earlierStored.thenCompose(stored -> round.storeInLog()), (after, failure) -> {
+            if (after == null || after.isEmpty()) {
+                owner.fail(
+                        failure != null
+                                ? failure
+                                : new NotServing("a purge, a delivery or another owner has changed " + owner.entity()));
+                return;
+            }
+            onStored(after.get());
+            sequencer.resumeAppends();
+            nextRound();
+        });
+    }
+
+    private void onStored(OutcomeLog after) {
+        log = after;
         writtenAt = owner.now();
         var answers = List.copyOf(unstored);
         unstored.clear();
         answers.forEach(answer -> owner.answer(answer.pending, answer.outcome, 0));
-        end();
-    }
-
-    private void end() {
-        sequencer.resumeAppends();
-        nextRound();
     }
 
     /** The decisions that are stored with one append to the log. */
@@ -211,18 +233,25 @@ final class FinalOutcomes<P> {
         private final CommandPipeline.Version<?, ?> before = pipeline.version();
         private final OutcomeLog read = Objects.requireNonNull(log);
         private final List<OutcomeRecord> outcomes = new ArrayList<>();
-        private final List<EventRecord> intent = new ArrayList<>();
+        private final List<EventRecord> events = new ArrayList<>();
+
+        /** By log, those that the decided commands have carried. */
+        private final Map<String, LogAppend> steps = new LinkedHashMap<>(2);
+
         private long bytes;
         private int decided;
 
         /** Decides the command. Returns false, and changes nothing, if it must wait for the next round. */
         boolean add(P pending) {
-            if (bytes > ROUND_BYTES_MAX || intent.size() > ROUND_EVENTS_MAX) return false;
+            if (bytes > ROUND_BYTES_MAX || events.size() > ROUND_EVENTS_MAX) return false;
             var command = owner.command(pending);
+            var step = LogAppend.carriedBy(command);
+            if (step != null && steps.containsKey(step.log())) return false;
             var decision = owner.decide(pending);
             decided++;
             if (decision instanceof Decision.Append append) {
-                intent.addAll(append.events());
+                events.addAll(append.events());
+                if (step != null) steps.put(step.log(), step);
                 append.events().forEach(event -> bytes += event.getSerializedSize());
                 sequencer.answer(pending, append.outcome(), append.events().size());
                 return true;
@@ -233,13 +262,14 @@ final class FinalOutcomes<P> {
                 return true;
             }
             // The outcome would be final although it depends on events that may become void.
-            if (!intent.isEmpty()) return false;
+            if (!events.isEmpty()) return false;
             var record = outcome instanceof CommandOutcome.Completed completed
                     ? OutcomeRecords.of(command, completed.reply(), completed.revision(), owner.now())
                     : OutcomeRecords.of(command, (Rejection) outcome, before.shownRevision(), owner.now());
             // A tombstone is final anyway. If clients could add to the log after it, they could interrupt each purge.
             if (!pipeline.isDeleted()) outcomes.add(record);
             else if (!command.origin().isWebhook()) outcomes.add(OutcomeRecords.erased(record));
+            if (step != null) steps.put(step.log(), step);
             bytes += record.getSerializedSize();
             unstored.add(new Answer<>(pending, outcome));
             return true;
@@ -249,21 +279,21 @@ final class FinalOutcomes<P> {
          * Returns an empty result if this owner is outdated. The append of an intent's events finds that out too. But an outdated owner must not
          * follow an entry of a later revision, which may be open.
          */
-        CompletableFuture<Optional<OutcomeLog>> store() {
+        CompletableFuture<Optional<OutcomeLog>> storeInLog() {
             // No append is fenced here, but a purge may have moved the outcomes that the look-up has not found.
-            if (outcomes.isEmpty() && intent.isEmpty()) return read.ifUnchanged();
+            if (outcomes.isEmpty() && events.isEmpty()) return read.ifUnchanged();
             var revision = before.revision();
             // An intent that can never be completed would stay open. The next attempts of several commands hardly share
             // a round again.
             var tooLarge = "the command has more events than the store accepts in one append";
-            if (!intent.isEmpty() && !owner.logs().fits(intent))
+            if (!events.isEmpty() && !owner.logs().fits(events))
                 return CompletableFuture.failedFuture(
                         decided == 1 ? Rejection.of(Rejection.Code.ENTITY_FAILED, tooLarge) : new NotServing(tooLarge));
             var head = outcomes.isEmpty() && read.last().getRevision() <= revision
                     ? CompletableFuture.completedFuture(revision)
                     : owner.logs().head(owner.entity());
             return head.thenCompose(stored -> stored == revision
-                    ? read.append(revision, outcomes, intent)
+                    ? read.next(revision, outcomes, events).store(List.copyOf(steps.values()))
                     : CompletableFuture.completedFuture(Optional.empty()));
         }
     }

@@ -1,6 +1,7 @@
 package dev.parvi.core.outcomes;
 
 import dev.parvi.core.logs.DataKind;
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.OutcomeRecords;
@@ -56,14 +57,29 @@ public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
         return logs.head(name).thenApply(stored -> stored == head ? Optional.of(this) : Optional.empty());
     }
 
+    /** Appends outcomes without events. Returns the log with them, or an empty result if it has changed since it was read. */
+    public CompletableFuture<Optional<OutcomeLog>> append(long revision, List<OutcomeRecord> outcomes) {
+        return next(revision, outcomes, List.of()).store(List.of());
+    }
+
+    /** An append to the log, and the log after it. */
+    record Next(LogAppend append, OutcomeLog log) {
+
+        /** Returns an empty result if this log or that of a companion has changed since it was read. */
+        CompletableFuture<Optional<OutcomeLog>> store(List<LogAppend> companions) {
+            return log.logs
+                    .append(append, companions)
+                    .thenApply(isStored -> isStored ? Optional.of(log) : Optional.empty());
+        }
+    }
+
     /**
-     * Appends outcomes without events, and then an intent. Returns the log with them, or an empty result if it has changed since it was read.
+     * Returns the append of outcomes without events, and then of an intent. Without both, it has an entry that only fences other owners.
      *
      * @param revision the revision of the entity on which they were decided
      * @param intent the events that are appended to the entity next, if any
      */
-    public CompletableFuture<Optional<OutcomeLog>> append(
-            long revision, List<OutcomeRecord> outcomes, List<EventRecord> intent) {
+    Next next(long revision, List<OutcomeRecord> outcomes, List<EventRecord> intent) {
         var entry = OutcomeEntry.newBuilder()
                 .setRevision(revision)
                 .setHasOutcomes(last.getHasOutcomes() || !outcomes.isEmpty())
@@ -77,8 +93,7 @@ public record OutcomeLog(Logs logs, String name, long head, OutcomeEntry last) {
         if (!intent.isEmpty() || outcomes.isEmpty())
             events.add(
                     Logs.event(entry.toBuilder().addAllEvents(intent).build()).build());
-        var after = new OutcomeLog(logs, name, head + events.size(), entry);
-        return logs.append(name, head, events).thenApply(isStored -> isStored ? Optional.of(after) : Optional.empty());
+        return new Next(new LogAppend(name, head, events), new OutcomeLog(logs, name, head + events.size(), entry));
     }
 
     /** Returns an event of such a log without its intent, for a copy in another store. */

@@ -1,5 +1,6 @@
 package dev.parvi.core.outcomes;
 
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
@@ -37,8 +38,10 @@ public interface Owner<P> {
     /**
      * Prepares one atomic append of the events that have just led from this version to that of the pipeline. The result starts it. Appends are
      * stored in the order of their start, and each stored event is reported to {@link Sequencer#onStored}.
+     *
+     * @param companions a part of the same append
      */
-    Runnable prepare(List<EventRecord> events, CommandPipeline.Version<?, ?> before);
+    Runnable prepare(List<EventRecord> events, List<LogAppend> companions, CommandPipeline.Version<?, ?> before);
 
     /**
      * Sends the outcome of a decision. All events on which it depends are stored.

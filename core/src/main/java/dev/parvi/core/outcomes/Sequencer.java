@@ -1,5 +1,6 @@
 package dev.parvi.core.outcomes;
 
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
@@ -32,7 +33,7 @@ public final class Sequencer<P> {
     /** The maximum number of commands that wait for reads of the store. The entity asks further callers to retry. */
     static final int WAITING_MAX = 1_000;
 
-    private static final NotServing BEHIND = new NotServing("the store has events that this copy of the entity lacks");
+    static final NotServing BEHIND = new NotServing("the store has events that this copy of the entity lacks");
 
     private final Owner<P> owner;
     private final CommandPipeline<?, ?> pipeline;
@@ -48,6 +49,11 @@ public final class Sequencer<P> {
 
     private @Nullable FinalOutcomes<P> finalOutcomes;
     private long stored;
+
+    /** The revision that an append of a removed owner may still follow, or -1. */
+    private long unfenced = -1;
+
+    private @Nullable HeadCheck<P> headCheck;
 
     public Sequencer(Owner<P> owner, CommandPipeline<?, ?> pipeline) {
         this.owner = owner;
@@ -79,6 +85,24 @@ public final class Sequencer<P> {
         }
     }
 
+    /**
+     * Records that the recovery has not excluded an append of a removed owner. Readers of the store would see its events, so until this copy
+     * has appended, each answer without events waits for a read of the head.
+     */
+    public void expectLateAppend() {
+        unfenced = pipeline.revision();
+    }
+
+    /** Returns whether the store may get events that this copy does not know of. */
+    public boolean mayFallBehind() {
+        return unfenced == pipeline.revision();
+    }
+
+    /** Fails the owner soon if the store has events that it lacks. */
+    public void checkHead() {
+        headCheck().read();
+    }
+
     /** Returns whether all decisions are stored and answered. */
     public boolean isSettled() {
         return waiting.isEmpty() && deferred == null && stored == pipeline.revision();
@@ -89,6 +113,7 @@ public final class Sequencer<P> {
         if (lookUps != null) lookUps.values().forEach(all -> all.forEach(onAbandoned));
         lookUps = null;
         lookUpsCount = 0;
+        if (headCheck != null) headCheck.abandon(onAbandoned);
         if (finalOutcomes != null) finalOutcomes.abandonUndecided(onAbandoned);
     }
 
@@ -106,9 +131,11 @@ public final class Sequencer<P> {
         var decision = owner.decide(pending);
         if (decision instanceof CommandPipeline.Decision.Append append) {
             answer(pending, append.outcome(), append.events().size());
-            append(append.events(), before);
+            append(append.events(), List.of(), before);
         } else {
-            answer(pending, ((CommandPipeline.Decision.Answer) decision).outcome(), 0);
+            var outcome = ((CommandPipeline.Decision.Answer) decision).outcome();
+            if (mayFallBehind()) headCheck().confirm(pending, outcome);
+            else answer(pending, outcome, 0);
         }
     }
 
@@ -176,8 +203,8 @@ public final class Sequencer<P> {
     }
 
     /** Stores the events that have just led from this version to the current one. */
-    void append(List<EventRecord> events, CommandPipeline.Version<?, ?> before) {
-        var append = owner.prepare(events, before);
+    void append(List<EventRecord> events, List<LogAppend> companions, CommandPipeline.Version<?, ?> before) {
+        var append = owner.prepare(events, companions, before);
         if (deferred == null) append.run();
         else deferred.add(append);
     }
@@ -196,6 +223,11 @@ public final class Sequencer<P> {
     private FinalOutcomes<P> finalOutcomes() {
         if (finalOutcomes == null) finalOutcomes = new FinalOutcomes<>(this, owner, pipeline);
         return finalOutcomes;
+    }
+
+    private HeadCheck<P> headCheck() {
+        if (headCheck == null) headCheck = new HeadCheck<>(this, owner, head -> head <= pipeline.revision());
+        return headCheck;
     }
 
     private Map<String, List<P>> lookUps() {

@@ -11,15 +11,35 @@
  *
  * <ol>
  *   <li>The owner looks the key up in both logs, and decides the command if neither has it.
- *   <li>It waits until all earlier events are stored. For an outcome without events, it also checks that the store has no later ones.
- *   <li>It appends the decision to the second log: the outcome, or the events as an <i>intent</i>. The append is fenced if any other owner has
- *       decided such a command since this one read the log.
- *   <li>It appends the events of the intent to the entity, and answers when they are stored.
+ *   <li>It appends the decision to the second log. The append is fenced if any other owner has decided such a command since this one read the
+ *       log. For an outcome without events, the owner first checks that the store has no events beyond its own.
  * </ol>
+ *
+ * <p><b>In one transaction.</b> A store that {@link dev.parvi.core.logs.Logs#appendsTogether} takes an empty entry of the second log as a
+ * <i>companion</i> of the events: both are stored, or neither. The step that a command carries is a further companion.
+ *
+ * <p><b>With an intent.</b> On other stores, and in earlier releases, the entry contains the events as an <i>intent</i>. The owner appends them to the
+ * entity afterwards. Both kinds of owner may share an entity, because each settles an open intent that it finds, and adds an entry with each decision.
  *
  * <p>An intent is open while the entity is at its revision: its owner may still append the events. Another owner cannot prevent this, so it
  * appends the same events itself before it decides anything. One of the two appends is stored. If a client's events take the revision first, the
  * intent is void, and the command has no outcome yet. A restore makes it void too. Only the last entry of the log can be open, because each owner settles it before it adds one.
+ *
+ * <p><b>Retries of clients.</b> The last event of a command carries its outcome, so both are stored in one write. An entity keeps its last
+ * outcomes in memory, and a Bloom filter of the older keys; snapshots include both. A key that may be an older one is looked up in the
+ * store, and the command is never decided on a guess. The filter is full after 18,000 keys, and more new keys then cost a read. The HTTP
+ * server gives a command without a key one that begins with {@code ~}. Such keys are indexed only if a retry has stored the command,
+ * because its first attempt may still arrive from a frozen node.
+ *
+ * <p>Rejected alternatives:
+ *
+ * <ul>
+ *   <li>A separate table of keys is a second write to keep atomic and to fence.
+ *   <li>A window of keys by number or time needs hundreds of thousands of outcomes for a busy entity, and lets a clock decide about safety.
+ *   <li>Stored rejections of clients make every bad request cost a sync.
+ *   <li>If the sender stores a rejection, an attempt that waits in a paused node can still be accepted afterwards.
+ *   <li>Signed keys for webhooks give an event a second key when the secret changes.
+ * </ul>
  */
 @NullMarked
 package dev.parvi.core.outcomes;

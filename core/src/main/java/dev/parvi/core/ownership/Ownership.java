@@ -15,6 +15,11 @@ public interface Ownership {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** Does the same as {@link #confirm} for a check of readiness, which is no reason to keep a lease. */
+    default CompletableFuture<Void> confirmOnce() {
+        return confirm();
+    }
+
     /** Completes when this node may load an entity: it is a member, and no lost node can still write it or answer for it. */
     default CompletableFuture<Void> awaitTakeOver() {
         return CompletableFuture.completedFuture(null);

@@ -20,6 +20,7 @@ public final class StoreMembership implements Ownership {
     public static final long TICK_MILLIS = 100;
 
     private static final long ROUND_MILLIS = 400;
+    private static final long IDLE_AFTER_MILLIS = 15_000;
 
     /** The store counts as away when a read has lasted for this number of rounds. A pause of the process is no round. */
     private static final int AWAY_ROUNDS = 3;
@@ -58,6 +59,8 @@ public final class StoreMembership implements Ownership {
     private int roundsWithoutStore;
     private long roundAt;
     private long resumedAt;
+    private long leaseUsedAt;
+    private volatile boolean isLeaseUsed;
 
     /** @param cluster the name of the cluster; empty for an import */
     public StoreMembership(MembershipHost host, StoreMember self, String cluster, Quorums quorums) {
@@ -79,12 +82,18 @@ public final class StoreMembership implements Ownership {
 
     @Override
     public boolean isCertain() {
+        if (!isLeaseUsed) isLeaseUsed = true;
         return lease.isValid(host.now());
     }
 
     @Override
     public CompletableFuture<Void> confirm() {
         return isCertain() ? CompletableFuture.completedFuture(null) : await(confirmations);
+    }
+
+    @Override
+    public CompletableFuture<Void> confirmOnce() {
+        return lease.isValid(host.now()) ? CompletableFuture.completedFuture(null) : await(confirmations);
     }
 
     @Override
@@ -179,7 +188,7 @@ public final class StoreMembership implements Ownership {
             if (roundsWithoutStore == AWAY_ROUNDS && challenge != null)
                 challenge = new Challenge(challenge.revision, now.uptime());
             lease.forgetAllBut(others);
-            if (state == State.MEMBER) others.forEach(node -> host.askForPromise(node, now));
+            if (state == State.MEMBER && needsLease(now)) others.forEach(node -> host.askForPromise(node, now));
         }
         var isAsked = state == State.MEMBER && !confirmations.isEmpty() && roundsWithoutStore == 0;
         if (!isReading && (isRound || isAsked)) read(now);
@@ -187,6 +196,13 @@ public final class StoreMembership implements Ownership {
         if (state == State.OUTSIDE) enter(view, now);
         else if (state == State.LEAVING) append(roster.leftBy(self.getId()), now);
         else if (view.status() != Status.DOWN) maintain(view, now);
+    }
+
+    /** All nodes ask all others, so idle ones do without a lease while the store can confirm their answers. */
+    private boolean needsLease(Tick now) {
+        if (isLeaseUsed) leaseUsedAt = now.uptime();
+        isLeaseUsed = false;
+        return now.uptime() - leaseUsedAt < IDLE_AFTER_MILLIS || roundsWithoutStore > 0;
     }
 
     private void enter(View view, Tick now) {

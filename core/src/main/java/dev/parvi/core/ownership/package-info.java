@@ -24,7 +24,7 @@
  *       has known for less than three seconds.
  * </ul>
  *
- * <p>While the store does not answer, the promises suffice if they come from so many nodes that too few are left to found another cluster.
+ * <p>A node asks for no promises while it has no requests and the store answers. While the store does not answer, the promises suffice if they come from so many nodes that too few are left to found another cluster.
  */
 @NullMarked
 package dev.parvi.core.ownership;

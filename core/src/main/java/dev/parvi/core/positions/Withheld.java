@@ -3,6 +3,7 @@ package dev.parvi.core.positions;
 /** Parvi holds an event on purpose, although no code has failed. An operator can force it. */
 public final class Withheld extends RuntimeException {
     private static final String DIFFERS = "the delivery differs";
+    private static final String UNSTORABLE = "a result cannot be stored";
     private static final String LACKS = "earlier events were removed";
 
     public Withheld(String sentence) {
@@ -11,6 +12,16 @@ public final class Withheld extends RuntimeException {
 
     public static Withheld differing(String how) {
         return new Withheld(DIFFERS + " from an earlier one: " + how);
+    }
+
+    /** Another attempt would repeat the effect of the step, and fail again. */
+    public static Withheld unstorable(String step, String why) {
+        return new Withheld(UNSTORABLE + ": " + step + " has run, but " + why);
+    }
+
+    /** Returns whether only an operator may start the next attempt. */
+    public static boolean isUnstorable(String failure) {
+        return failure.startsWith(UNSTORABLE);
     }
 
     public static Withheld lackingEvents() {

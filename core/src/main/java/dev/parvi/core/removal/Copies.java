@@ -44,9 +44,11 @@ public record Copies(long revision, CopyTimes stored) {
 
     /** Lets data be removed without a copy, until it reports again. */
     public static CompletableFuture<Copies> release(Logs logs, String name) {
-        return change(
-                logs,
-                (copies, revision) -> copies.removeMillis(name).removeIds(name).removeRunning(name));
+        return change(logs, (copies, revision) -> remove(copies, name));
+    }
+
+    public static void remove(CopyTimes.Builder copies, String name) {
+        copies.removeMillis(name).removeIds(name).removeRunning(name).removeWithoutCut(name);
     }
 
     /** Stores a change, if it is one. The function gets the revision that will have it, and may be called again. */

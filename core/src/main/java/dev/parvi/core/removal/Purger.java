@@ -68,6 +68,7 @@ public final class Purger implements WorkerLoop {
     private long nextAt;
     private long checkedAt;
     private long storedAt;
+    private boolean isAtEnd;
     private boolean isStopping;
 
     public Purger(String type, int quarter, WorkerHost host) {
@@ -130,13 +131,17 @@ public final class Purger implements WorkerLoop {
             if (failure != null) return restart(failure, now);
             host.observer().onHeld((int)
                     waiting.values().stream().filter(Waiting::isHeld).count());
-            nextAt = running.join() ? now.uptime() : now.after(PAUSE_MIN);
+            isAtEnd = !running.join();
+            nextAt = !isAtEnd ? now.uptime() : now.after(PAUSE_MIN);
         }
         if (isStopping) {
             host.observer().onHeld(0);
             return Tick.NEVER;
         }
         if (nextAt > now.uptime()) return nextAt;
+        var restEnd = checkedAt + WorkerHost.REST.toMillis();
+        if (stored != null && waiting.isEmpty() && isAtEnd && host.isQuietSince(checkedAt) && restEnd > now.uptime())
+            return restEnd;
         round = host.watch(check(now)
                 .thenCompose(current -> read(now))
                 .thenCompose(
@@ -292,8 +297,8 @@ public final class Purger implements WorkerLoop {
                         waiting.values().stream().map(each -> each.held.build()).toList()))
                 .build();
         if (position.getHeldList().equals(before.getHeldList())
-                && (position.equals(before) && log.head() > 0 || now.uptime() - storedAt < STORED_EVERY.toMillis()))
-            return Futures.done();
+                && ((position.equals(before) || host.isQuietSince(now.uptime())) && log.head() > 0
+                        || now.uptime() - storedAt < STORED_EVERY.toMillis())) return Futures.done();
         storedAt = now.uptime();
         return log.write(position).thenAccept(isStored -> stored = isStored ? position : null);
     }

@@ -139,7 +139,7 @@ final class Remains {
     }
 
     private CompletableFuture<Void> append(OutcomeLog log, long revision, List<OutcomeRecord> outcomes) {
-        return log.append(revision, outcomes, List.of()).thenAccept(after -> {
+        return log.append(revision, outcomes).thenAccept(after -> {
             require(after.isPresent());
             decisions = after.orElseThrow();
         });

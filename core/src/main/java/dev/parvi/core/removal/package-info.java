@@ -17,6 +17,10 @@
  * An expiry is a checkpoint of the initial state at which the entity forgets its past, so the purger treats it like an erasure.
  *
  * <p>Clocks decide only when data goes, never whether a command is executed.
+ *
+ * <p>A deletion stores a tombstone like any other event, because a late retry would otherwise run on a new entity. It comes first, or a
+ * crash would leave an entity without its first events, and recovery accepts it whatever precedes it. The client does not wait for the
+ * purge, which a failing consumer would block. The id is not used again: that would need generations in keys, streams and read models.
  */
 @NullMarked
 package dev.parvi.core.removal;

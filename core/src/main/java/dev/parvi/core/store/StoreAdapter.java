@@ -1,6 +1,7 @@
 package dev.parvi.core.store;
 
 import dev.parvi.core.logs.DataKind;
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.schema.StoredConsumers;
@@ -74,7 +75,22 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
 
     @Override
     public CompletableFuture<Boolean> append(String log, long expectedHead, List<EventRecord> events) {
-        return store.append(toAppend(log, expectedHead, events)).thenApply(Appended.class::isInstance);
+        return append(new LogAppend(log, expectedHead, events), List.of());
+    }
+
+    @Override
+    public boolean appendsTogether() {
+        return store.appendsTogether();
+    }
+
+    @Override
+    public boolean mayGetLateAppend(String log) {
+        return store.mayGetLateAppend(log);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> append(LogAppend append, List<LogAppend> companions) {
+        return store.append(toAppend(append, companions)).thenApply(Appended.class::isInstance);
     }
 
     @Override
@@ -82,15 +98,18 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
         var limits = store.appendLimits();
         return limits.equals(EventLog.AppendLimits.NONE)
                 || events.size() <= limits.recordsMax()
-                        && toAppend("", 0, events).sizeBytes() + RESERVE_BYTES <= limits.bytesMax();
+                        && toAppend(new LogAppend("", 0, events), List.of()).sizeBytes() + RESERVE_BYTES
+                                <= limits.bytesMax();
     }
 
-    private static Append toAppend(String log, long expectedHead, List<EventRecord> events) {
-        return new Append(
-                log,
-                expectedHead,
-                UUID.randomUUID().toString(),
-                events.stream().map(StoredEvents::toRecord).toList());
+    private static Append toAppend(LogAppend append, List<LogAppend> companions) {
+        var writer = UUID.randomUUID().toString();
+        return StoredEvents.toAppend(
+                append,
+                writer,
+                companions.stream()
+                        .map(each -> StoredEvents.toAppend(each, writer, List.of()))
+                        .toList());
     }
 
     @Override
@@ -175,7 +194,7 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     public CompletableFuture<Boolean> changeTimers(
             String owner, long expectedHead, EventRecord event, List<Schedule.Change> changes) {
         return store.timers()
-                .change(toAppend(owner, expectedHead, List.of(event)), changes)
+                .change(toAppend(new LogAppend(owner, expectedHead, List.of(event)), List.of()), changes)
                 .thenApply(Appended.class::isInstance);
     }
 

@@ -17,13 +17,19 @@ import org.jspecify.annotations.Nullable;
 public final class CommandEnvelopes {
     private static final String RECURRING = "that recurs";
 
+    private static final String WITH_STEP = "with its step, ";
+
     private CommandEnvelopes() {}
 
     public static CommandEnvelope of(EntityCommand command) {
         var envelope = CommandEnvelope.newBuilder()
                 .setEntityType(command.type().name())
                 .setEntityId(command.id())
-                .setMethod(command.method().name())
+                .setMethod(
+                        command.step().isEmpty()
+                                ? command.method().name()
+                                : WITH_STEP + command.method().name())
+                .setStep(command.step())
                 .setPayload(command.request().toByteString())
                 .setIdempotencyKey(command.idempotencyKey())
                 .setKeyIsFresh(command.keyIsFresh())
@@ -93,7 +99,8 @@ public final class CommandEnvelopes {
             throws InvalidProtocolBufferException {
         var type = types.apply(envelope.getEntityType());
         if (type == null) throw unreadable("this release has no " + envelope.getEntityType());
-        var method = type.method(envelope.getMethod());
+        var method =
+                type.method(envelope.getMethod().substring(envelope.getStep().isEmpty() ? 0 : WITH_STEP.length()));
         if (method == null) throw unreadable("this release has no method " + envelope.getMethod());
         try {
             return new EntityCommand(
@@ -113,7 +120,8 @@ public final class CommandEnvelopes {
                             : Origin.ofEarlierRelease(envelope.getIdempotencyKey()),
                     Instant.ofEpochMilli(envelope.getKeyMillis()),
                     envelope.getRolesList(),
-                    envelope.getCauseKey());
+                    envelope.getCauseKey(),
+                    envelope.getStep());
         } catch (InvalidProtocolBufferException damaged) {
             throw unreadable("the request is not a "
                     + method.request().getDescriptorForType().getFullName());

@@ -8,6 +8,7 @@ import java.time.ZoneId;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
@@ -33,6 +34,15 @@ public final class CronTimes {
     private static final Field WEEKDAY =
             new Field("day of the week", 0, WEEK, List.of("SUN MON TUE WED THU FRI SAT".split(" ")));
 
+    private static final Map<String, String> NAMED = Map.of(
+            "@hourly", "0 * * * *",
+            "@daily", "0 0 * * *",
+            "@midnight", "0 0 * * *",
+            "@weekly", "0 0 * * 0",
+            "@monthly", "0 0 1 * *",
+            "@yearly", "0 0 1 1 *",
+            "@annually", "0 0 1 1 *");
+
     private final String cron;
     private final ZoneId zone;
     private final BitSet minutes;
@@ -51,18 +61,26 @@ public final class CronTimes {
         hasLastDay = fields[2].equals("L");
         days = hasLastDay ? new BitSet() : DAY.parse(fields[2]);
         months = MONTH.parse(fields[3]);
-        weekdays = WEEKDAY.parse(fields[4].replaceAll("-SUN\\b", "-7"));
+        weekdays = WEEKDAY.parse(fields[4].replaceAll("(?<!SUN|\\b0)-SUN\\b", "-7"));
         if (weekdays.get(0)) weekdays.set(WEEK);
         isEitherDay = !fields[2].startsWith("*") && !fields[4].startsWith("*");
     }
 
     /** Throws {@link IllegalArgumentException} that names the invalid field. */
-    public static CronTimes of(String cron, ZoneId zone) {
+    public static CronTimes of(String written, ZoneId zone) {
+        var cron = plain(written);
         var fields = cron.strip().toUpperCase(Locale.ROOT).replace('?', '*').split("\\s+", -1);
         if (fields.length != 5)
             throw new IllegalArgumentException("the cron expression \"" + cron
                     + "\" must have five fields: minute, hour, day of the month, month and day of the week");
         return new CronTimes(cron, zone, fields);
+    }
+
+    /** Replaces the forms that earlier releases cannot read from a timer. */
+    private static String plain(String cron) {
+        return NAMED.getOrDefault(cron.strip().toLowerCase(Locale.ROOT), cron)
+                .replaceFirst("^(\\s*)[*0]/60(?=\\s)", "$1\\0")
+                .replaceFirst("^(\\s*\\S+\\s+)[*0]/24(?=\\s)", "$1\\0");
     }
 
     String cron() {

@@ -55,8 +55,9 @@ final class DueTimers {
 
     private static final Duration STORE_PAUSE = Duration.ofSeconds(1);
 
-    private static final Duration READ_AHEAD =
-            READ_EVERY.plus(DeliveryStore.FEED_DELAY_MAX).plusSeconds(1);
+    /** A read also returns the timers that are due up to this long after the next one. */
+    private static final Duration READ_AHEAD = DeliveryStore.FEED_DELAY_MAX.plusSeconds(1);
+
     private static final Duration SEEN_FOR = Duration.ofMinutes(10);
     private static final int SEEN_MAX = 50_000;
 
@@ -94,6 +95,7 @@ final class DueTimers {
     private long nextMillis;
 
     private long readAt;
+    private Duration readEvery = Duration.ZERO;
     private long pausedUntil;
 
     /** The uptime at which the last read that reached the end of the feed began, less the delay that it reported. */
@@ -148,8 +150,10 @@ final class DueTimers {
         }
         if (request != null) return Tick.NEVER;
         if (pausedUntil > now.uptime()) return pausedUntil;
-        var nextAt = Math.min(
-                readAt, now.uptime() + Math.min(READ_EVERY.toMillis(), Math.max(0, nextMillis - now.millis())));
+        var every = host.isQuietSince(readAt)
+                ? readEvery.toMillis()
+                : Math.min(readEvery.toMillis(), READ_EVERY.toMillis());
+        var nextAt = Math.min(readAt + every, now.uptime() + Math.min(every, Math.max(0, nextMillis - now.millis())));
         if (!done.isEmpty() || !later.isEmpty()) request = host.watch(settle());
         else if (running >= RUNNING_MAX || due.size() >= DUE_MAX) return Tick.NEVER;
         else if (nextAt <= now.uptime()) request = host.watch(read(now));
@@ -174,11 +178,12 @@ final class DueTimers {
     private CompletableFuture<Consumer<Tick>> read(Tick now) {
         // Timers that are stored from now on lower it again.
         nextMillis = Long.MAX_VALUE;
-        readAt = now.after(READ_EVERY);
+        readAt = now.uptime();
+        readEvery = host.isQuietSince(readAt) ? WorkerHost.REST : READ_EVERY;
         var max = due.size() + changing.size() + RUNNING_MAX;
         return host.store()
                 .schedule()
-                .due(owner, now.millis() + READ_AHEAD.toMillis(), max)
+                .due(owner, now.millis() + readEvery.plus(READ_AHEAD).toMillis(), max)
                 .thenApply(timers -> at -> onRead(timers, timers.size() == max, at));
     }
 

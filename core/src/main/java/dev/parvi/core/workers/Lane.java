@@ -181,6 +181,6 @@ final class Lane {
         var pause =
                 cause instanceof NextAttempt step ? step.pause() : RetryPolicy.pause(attempts, PAUSE_MIN, PAUSE_MAX);
         var isRetried = attempts < ATTEMPTS_MAX || cause instanceof NextAttempt || Withheld.isLackingEvents(failure);
-        state = new Failed(isRetried ? now.millis() + pause.toMillis() : 0);
+        state = new Failed(isRetried && !Withheld.isUnstorable(failure) ? now.millis() + pause.toMillis() : 0);
     }
 }

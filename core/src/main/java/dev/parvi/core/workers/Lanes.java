@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers the events of different entities in parallel, and those of one entity in order. Not thread-safe. */
@@ -40,14 +41,17 @@ final class Lanes {
     private final WorkerHost host;
     private final EventConsumer<?> consumer;
     private final Consumer<List<Schedule.Change>> onTimers;
+    private final IntSupplier deliveriesMax;
     private final PastStates states;
     private final Map<String, Lane> all = new LinkedHashMap<>();
     private final Queue<Lane> ready = new ArrayDeque<>();
     private final Queue<Lane> retried = new ArrayDeque<>();
     private final List<Lane> active = new ArrayList<>();
 
-    /** The lanes that the last page has created, until they end or fail. */
-    private final Set<Lane> ofPage = new HashSet<>();
+    /** The pages that the position has not passed yet, oldest first. It omits their lanes, because the feed has their events after its cursor. */
+    private final ArrayDeque<OpenPage> pages = new ArrayDeque<>();
+
+    private final Map<Lane, OpenPage> pageOf = new HashMap<>();
 
     private final Map<String, RefusedCommand> earlierRejections = new HashMap<>();
 
@@ -58,22 +62,27 @@ final class Lanes {
     private final Map<String, Long> handled = BoundedMaps.lastUsed(HANDLED_MAX);
 
     private final EventsAhead ahead;
+    private String passed;
     private long retriesAt;
     private boolean hasChanged;
+    private boolean wasRetry;
 
     /** @param onTimers receives the changes of timers of each event that was handled */
     Lanes(
             WorkerHost host,
             EventConsumer<?> consumer,
+            IntSupplier deliveriesMax,
             ConsumerPosition position,
             Map<String, Delivery> outdated,
             Consumer<List<Schedule.Change>> onTimers,
             Tick now) {
         this.host = host;
         this.consumer = consumer;
+        this.deliveriesMax = deliveriesMax;
         this.outdated = outdated;
         this.onTimers = onTimers;
         this.states = new PastStates(host);
+        this.passed = position.getCursor();
         this.ahead = new EventsAhead(position.getAheadMap(), now);
         for (var held : position.getHeldList()) add(new Lane(held));
         for (var refused : position.getRefusedList()) earlierRejections.put(refused.getIdempotencyKey(), refused);
@@ -86,11 +95,24 @@ final class Lanes {
         return lane;
     }
 
-    /** Takes the events of a page. A damaged event is read from the history, so that it fails there after the events before it. */
-    void offer(DeliveryStore.Page page) {
-        ofPage.clear();
-        if (page.events().isEmpty() && page.damaged().isEmpty()) return;
-        hasChanged = true;
+    /**
+     * A page whose deliveries may still run.
+     *
+     * @param next the cursor after it
+     * @param until the uptime at which the position passes it in any case
+     * @param busy the lanes that it has created, until they end or fail
+     */
+    private record OpenPage(String next, long until, boolean hasEvents, Set<Lane> busy) {}
+
+    /**
+     * Takes the events of a page. A damaged event is read from the history, so that it fails there after the events before it.
+     *
+     * @param until the uptime after which the position lists its deliveries, and no longer waits for them
+     */
+    void offer(DeliveryStore.Page page, long until) {
+        var hasEvents = !page.events().isEmpty() || !page.damaged().isEmpty();
+        pages.addLast(new OpenPage(page.next(), until, hasEvents, new HashSet<>()));
+        if (!hasEvents) return;
         ready.forEach(Lane::forget);
         active.forEach(Lane::forget);
         var firstDamaged = new HashMap<String, Long>();
@@ -125,7 +147,8 @@ final class Lanes {
         var lane = all.get(entity);
         if (lane == null) {
             lane = add(new Lane(entity, first));
-            ofPage.add(lane);
+            pages.getLast().busy.add(lane);
+            pageOf.put(lane, pages.getLast());
         }
         return lane;
     }
@@ -152,10 +175,10 @@ final class Lanes {
         }
     }
 
-    /** Events that have failed get at most half of the deliveries, so that any number of them leaves room for the others. */
+    /** Events that have failed get at most half of the deliveries, or every other turn of a single one, so that any number of them leaves room for the others. */
     private void start(Tick now) {
-        var free = host.deliveriesMax();
-        var freeForRetries = free / 2;
+        var free = deliveriesMax.getAsInt();
+        var freeForRetries = free > 1 ? free / 2 : wasRetry && !ready.isEmpty() ? 0 : 1;
         var stalled = 0;
         for (var lane : active) {
             if (lane.state() instanceof Lane.Delivering running
@@ -178,6 +201,7 @@ final class Lanes {
                 continue;
             }
             started++;
+            wasRetry = lane.attempts() > 0;
             active.add(lane);
             start(lane, now);
         }
@@ -227,7 +251,8 @@ final class Lanes {
         active.remove(lane);
         ahead.settle(lane.entity());
         hasChanged = true;
-        if (failure != null || lane.isEmpty()) ofPage.remove(lane);
+        var page = pageOf.get(lane);
+        if (page != null && (failure != null || lane.isEmpty())) page.busy.remove(lane);
         if (failure != null) {
             var event = lane.first();
             var shown = event == null ? lane.next() : event.shownRevision();
@@ -236,6 +261,7 @@ final class Lanes {
                     .onFailed(lane.toStored().toBuilder().setRevision(shown).build(), failure);
         } else if (lane.isEmpty()) {
             all.remove(lane.entity());
+            pageOf.remove(lane);
             handled.put(lane.entity(), lane.next() - 1);
         } else {
             lane.enter(new Lane.Ready());
@@ -257,9 +283,25 @@ final class Lanes {
         return ready.size();
     }
 
-    /** Returns whether the last page has events that are neither handled nor held. */
+    /** Returns whether a page has events that are neither handled nor held. */
     boolean isBusy() {
-        return !ofPage.isEmpty();
+        return pages.stream().anyMatch(page -> !page.busy.isEmpty());
+    }
+
+    /** Returns the uptime at which the oldest page has waited long enough. */
+    long waitsUntil() {
+        return pages.isEmpty() ? 0 : pages.getFirst().until;
+    }
+
+    /** Passes the pages whose deliveries have ended or are slow at this uptime. Returns the cursor for {@link #toStored}. */
+    String passPages(long uptime) {
+        while (!pages.isEmpty() && (pages.getFirst().busy.isEmpty() || pages.getFirst().until <= uptime)) {
+            var page = pages.removeFirst();
+            pageOf.values().removeIf(each -> each == page);
+            hasChanged |= page.hasEvents;
+            passed = page.next;
+        }
+        return passed;
     }
 
     boolean isRunning() {
@@ -287,7 +329,7 @@ final class Lanes {
     List<HeldEntity> toStored() {
         hasChanged = false;
         return all.values().stream()
-                .filter(lane -> ahead.isSettled(lane.entity()))
+                .filter(lane -> ahead.isSettled(lane.entity()) && !pageOf.containsKey(lane))
                 .map(Lane::toStored)
                 .toList();
     }

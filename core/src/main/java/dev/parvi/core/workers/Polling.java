@@ -32,6 +32,11 @@ final class Polling {
         hasHadHint = isPrompt;
     }
 
+    /** Returns whether a hint has arrived since the last read began. */
+    boolean isHinted() {
+        return isHinted;
+    }
+
     /** Returns whether a hint has ever made a read sooner. */
     boolean hasHadHint() {
         return hasHadHint;

@@ -1,6 +1,7 @@
 package dev.parvi.core.workers;
 
 import dev.parvi.core.delivery.Delivery;
+import dev.parvi.core.delivery.PacedConsumer;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.delivery.WorkerHost.Observer.Part;
@@ -8,9 +9,11 @@ import dev.parvi.core.delivery.WorkerLoop;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Workers;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.TopicMark;
@@ -28,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Delivers its {@linkplain dev.parvi.core.positions.Workers share} of the events of one consumer, and sends the commands of their timers.
  *
  * <p>The worker repeats one cycle: read a page, wait for its deliveries, store the changes of timers, store the position. At any time it waits for
- * one step of this cycle. Deliveries and timers continue during all of them.
+ * one step of this cycle. Deliveries and timers continue during all of them. A hint ends the wait for deliveries, and the position then stays behind
+ * until they have ended.
  */
 public final class Worker implements WorkerLoop {
     /** The number of entities whose hints may wait. Further ones are left to the feed. */
@@ -96,7 +100,7 @@ public final class Worker implements WorkerLoop {
         try {
             for (var delivery : outdated.values()) next = Math.min(next, delivery.advance(now));
             outdated.values().removeIf(Delivery::isOver);
-            if (run != null) next = Math.min(next, run.lanes.advance(now, !isStopping));
+            if (run != null) next = Math.min(next, run.lanes.advance(now, !isStopping && pause().isEmpty()));
             if (run != null && !isStopping) run.readEarly(now);
             if (!hasEnded) next = Math.min(next, advanceCycle(now));
             if (run != null && !isStopping) next = Math.min(next, run.timers.advance(now));
@@ -104,6 +108,17 @@ public final class Worker implements WorkerLoop {
         } catch (RuntimeException failure) {
             return restart(failure, now);
         }
+    }
+
+    private String pause() {
+        return consumer instanceof PacedConsumer paced ? paced.pause() : "";
+    }
+
+    private int deliveriesMax() {
+        if (!(consumer instanceof PacedConsumer paced)) return host.deliveriesMax();
+        var slices = Workers.lastSlice(number) - Workers.firstSlice(number) + 1L;
+        return (int)
+                Math.min(host.deliveriesMax(), Math.max(1, paced.deliveriesMax() * slices / EventStore.Slices.COUNT));
     }
 
     @Override
@@ -129,7 +144,7 @@ public final class Worker implements WorkerLoop {
             if (until > now.uptime() && !isStopping) return until;
             idle.run.check(now);
         } else if (step instanceof Deliveries deliveries) {
-            var isWaiting = run != null && (isStopping ? run.lanes.isRunning() : run.lanes.isBusy());
+            var isWaiting = run != null && (isStopping ? run.lanes.isRunning() : run.waitsForPage());
             if (deliveries.until > now.uptime() && isWaiting) return deliveries.until;
             deliveries.then.accept(now);
         }
@@ -220,7 +235,12 @@ public final class Worker implements WorkerLoop {
         private final String type = consumer.type().name();
         private List<Schedule.Change> changes = new ArrayList<>();
         private ConsumerPosition stored;
+        /** For the next read. */
         private String cursor;
+        /** For the next position. */
+        private String passed;
+
+        private long readAt;
         private long storedAt;
         private long checkedAt;
         private boolean isFull;
@@ -231,9 +251,11 @@ public final class Worker implements WorkerLoop {
             session = start.session();
             stored = start.position();
             cursor = stored.getCursor();
+            passed = cursor;
             storedAt = now.uptime();
             checkedAt = now.uptime();
-            lanes = new Lanes(host, session.consumer(), stored, outdated, this::onTimers, now);
+            lanes = new Lanes(
+                    host, session.consumer(), Worker.this::deliveriesMax, stored, outdated, this::onTimers, now);
             polling = new Polling(host.store().isFeedPrompt(), now);
             early = new EarlyReads(host, type, lanes);
             timers = new DueTimers(host, consumer.name(), log, lanes, now);
@@ -243,6 +265,11 @@ public final class Worker implements WorkerLoop {
         private void onTimers(List<Schedule.Change> added) {
             changes.addAll(added);
             timers.onChanging(added);
+        }
+
+        boolean waitsForPage() {
+            return lanes.isBusy()
+                    && (!polling.isHinted() || lanes.readyCount() > 0 || consumer instanceof TransactionalConsumer);
         }
 
         void readEarly(Tick now) {
@@ -255,6 +282,7 @@ public final class Worker implements WorkerLoop {
                 return;
             }
             polling.onReading(now);
+            readAt = now.uptime();
             var wasFull = isFull;
             isFull = stored.getSerializedSize() > POSITION_BYTES_MAX;
             if (isFull && !wasFull)
@@ -267,6 +295,7 @@ public final class Worker implements WorkerLoop {
         }
 
         private void end(Tick now) {
+            passed = lanes.passPages(Tick.NEVER);
             if (lanes.hasChanged()) store(now, Worker.this::load);
             else load(now);
         }
@@ -291,7 +320,7 @@ public final class Worker implements WorkerLoop {
         }
 
         private void onPage(DeliveryStore.Page page, Tick begun, Tick now) {
-            lanes.offer(page);
+            lanes.offer(page, now.after(SLOW));
             polling.onPage(page, now);
             cursor = page.next();
             isCursorValid = true;
@@ -307,27 +336,37 @@ public final class Worker implements WorkerLoop {
                             polling.hasHadHint() ? Polling.USUAL_MILLIS : 0,
                             lanes.ahead().sizeBytes() / AHEAD_BYTES_PER_MILLI)
                     : 0;
-            step = new Deliveries(now.after(SLOW), later -> finishPage(next, ageMin, later));
+            step = new Deliveries(lanes.waitsUntil(), later -> finishPage(next, ageMin, later));
         }
 
         private long nextRead(long since) {
             var hasWork = lanes.size() > 0 || lanes.hasChanged() || !changes.isEmpty() || timers.hasDue();
-            return polling.nextRead(since, host.getsAllHints() && !hasWork);
+            var rests = !hasWork && !polling.isHinted() && host.isQuietSince(Math.min(readAt, checkedAt));
+            return rests
+                    ? since + WorkerHost.REST.toMillis()
+                    : polling.nextRead(since, host.getsAllHints() && !hasWork);
         }
 
         /** @param ageMinMillis a position that is younger is not replaced yet */
         private void finishPage(Consumer<Tick> next, long ageMinMillis, Tick now) {
+            // The mark of a transactional consumer covers all events that it has got, so its position must too.
+            passed = lanes.passPages(
+                    isStopping || consumer instanceof TransactionalConsumer ? Tick.NEVER : now.uptime());
             var age = now.uptime() - storedAt;
             var isDue = lanes.hasChanged()
                     ? age >= Math.max(ageMinMillis, stored.getSerializedSize() / POSITION_BYTES_PER_MILLI)
                             || lanes.size() > stored.getHeldCount() + PAGE
-                    : age >= STORED_EVERY.toMillis() && !cursor.equals(stored.getCursor());
+                    : age >= STORED_EVERY.toMillis()
+                            && !passed.equals(stored.getCursor())
+                            && !host.isQuietSince(now.uptime());
             if (isDue || (!changes.isEmpty() && age >= ageMinMillis)) store(now, next);
             else next.accept(now);
         }
 
         private void check(Tick now) {
-            host.observer().onProgress(Part.EVENTS);
+            var pause = pause();
+            if (pause.isEmpty()) host.observer().onProgress(Part.EVENTS);
+            else host.observer().onBlocked(Part.EVENTS, pause);
             var every = lanes.size() > 0 ? CHECKED_EVERY_IF_HELD : CHECKED_EVERY;
             if (now.uptime() - checkedAt < every.toMillis()) read(now);
             else awaitFence(log.isOutdated().thenApply(isOutdated -> !isOutdated), now, this::read);
@@ -356,7 +395,7 @@ public final class Worker implements WorkerLoop {
 
         private ConsumerPosition.Builder position(List<HeldEntity> held) {
             return ConsumerPosition.newBuilder()
-                    .setCursor(cursor)
+                    .setCursor(passed)
                     .addAllRefused(lanes.earlierRejections())
                     .putAllAhead(lanes.ahead().toStored())
                     .addAllHeld(Positions.shortened(held));

@@ -6,6 +6,7 @@
  * <p><b>The path of an event.</b> The change feed is divided among four workers for each consumer, or among 16 after a {@code Division}. A worker reads a
  * page, and adds each event to the {@code Lane} of its entity. A lane runs one {@code Delivery} at a time, which calls the consumer with a {@link
  * dev.parvi.core.delivery.DeliveryContext} and sends its commands. After the page, the worker stores the changes of timers, and then its position.
+ * A hint lets it read further pages meanwhile.
  *
  * <p><b>Hints</b> tell a worker that an event was stored. They change when it reads the feed ({@code Polling}), and may be lost, repeated or late.
  *
@@ -19,7 +20,8 @@
  *
  * <p><b>Repetition.</b> Any event may be delivered again, also by two workers at once. Commands have the same keys each time, and their receivers
  * store the first outcome ({@link dev.parvi.core.outcomes}). A receiver notices if a command has other content, but not if it goes elsewhere.
- * Each command is therefore recorded before it is sent ({@code StepLog}). A new one is sent only after all recorded ones were repeated unchanged.
+ * Each command is therefore recorded ({@code StepLog}). On an SQL store, a command that is alone carries this <i>step</i>, and its receiver stores it with
+ * the outcome. Otherwise the sender stores it first. A new one is sent only after all recorded ones were repeated unchanged.
  *
  * <p><b>Results.</b> What could differ from one delivery to the next is recorded in the same log: the result of a step before the consumer gets it
  * ({@code StepRun}), and the answer to a query or list before anything that follows it takes effect ({@code RecordedAnswers}).

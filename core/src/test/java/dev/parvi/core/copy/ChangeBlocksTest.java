@@ -7,6 +7,7 @@ import com.google.protobuf.Empty;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.SnapshotLog.Snapshot;
+import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportedEvents;
@@ -37,6 +38,33 @@ final class ChangeBlocksTest {
         assertThat(blocks)
                 .extracting(block -> block.getChanges().getRuns(0).getSnapshot().getRevision())
                 .containsExactly(0L, 0L, 700L, 0L);
+    }
+
+    @Test
+    void changes_that_wait_together_are_stored_with_their_snapshots_and_counted_once() {
+        var events = new ArrayList<StoredEvent>();
+        for (var n = 0; n < 200; n++) {
+            Stores.append(source, "a/" + n, "w", 500, 1);
+            Stores.save(source, "a/" + n, 500, "w");
+        }
+        for (var revision = 1; revision <= 500; revision++) {
+            for (var n = 0; n < 200; n++) events.add(event("a/" + n, revision));
+            changes.write(events);
+            events.clear();
+        }
+        var target = Stores.memory();
+
+        try (var writer = new StoreWriter(target, "", true, CopyHost.SYSTEM)) {
+            blocks.forEach(writer::store);
+            blocks.subList(400, 500).forEach(writer::store);
+            writer.drain();
+            assertThat(writer.totals()).isEqualTo(new Totals(200, 100_000, 0));
+        }
+
+        for (var n = 0; n < 200; n++)
+            assertThat(target.load("a/" + n, SnapshotRange.ALL).join())
+                    .map(Snapshot::revision)
+                    .hasValue(500L);
     }
 
     @Test

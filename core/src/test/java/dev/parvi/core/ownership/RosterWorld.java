@@ -89,6 +89,7 @@ final class RosterWorld {
         long withoutStoreUntil;
         long clockOffset = 1_800_000_000_000L;
         int reads;
+        int promisesAsked;
 
         private final double speed;
 
@@ -191,6 +192,7 @@ final class RosterWorld {
 
         @Override
         public void askForPromise(long node, Tick asked) {
+            promisesAsked++;
             var other = nodes.get((int) node - 1);
             send(other, () -> {
                 if (other.membership.promise(id)) other.send(this, () -> membership.onPromised(node, asked));

@@ -32,6 +32,24 @@ final class StoreMembershipTest {
     }
 
     @Test
+    void idle_nodes_ask_for_no_promises_until_they_have_requests_or_lose_the_store() {
+        var nodes = cluster(3, 2);
+        world.run(20_000);
+        nodes.forEach(node -> node.promisesAsked = 0);
+
+        var checked = nodes.get(0).membership.confirmOnce();
+        world.run(10_000);
+        assertThat(checked).isCompleted();
+        assertThat(nodes).allMatch(node -> node.promisesAsked == 0);
+
+        var served = nodes.get(0).serves();
+        nodes.get(1).withoutStoreUntil = nodes.get(1).in(60_000);
+        world.run(3_000);
+        assertThat(served).isCompleted();
+        assertThat(nodes).extracting(node -> node.membership.isCertain()).containsExactly(true, true, false);
+    }
+
+    @Test
     void a_cluster_whose_nodes_were_killed_is_replaced() {
         cluster(3, 2).forEach(node -> node.isDead = true);
         var founder = start();

@@ -7,10 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.core.positions.Positions.Resolution;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests deliveries that differ from their first attempt, as after a new release. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class DifferingDeliveryTest {
     private final VirtualNode node = new VirtualNode();
+
+    DifferingDeliveryTest(boolean carriesSteps) {
+        node.carriesSteps = carriesSteps;
+    }
 
     @Test
     void a_command_before_an_earlier_one_to_the_same_entity_holds_the_event_until_it_is_forced() {

@@ -4,6 +4,7 @@ import static dev.parvi.core.workers.VirtualNode.send;
 import static dev.parvi.entity.LedgerCommands.deletion;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.StringValue;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Positions.Resolution;
 import dev.parvi.entity.CommandOutcome;
@@ -235,6 +236,37 @@ class DurableStepsTest {
 
         charge(node, Retry.times(1), context -> () -> 70L);
         assertThat(node.pass(20).total("paid")).isEqualTo(70);
+    }
+
+    @Test
+    void a_message_of_the_greatest_size_is_stored_and_a_longer_one_is_not_fetched_again() {
+        for (var length : List.of((256 << 10) - 4, 400_000))
+            node.reactions.put(
+                    "s" + length + "/1",
+                    context -> context.once("fetch", StringValue.class, Retry.times(2), () -> {
+                        attempts.add("s" + length);
+                        return StringValue.of("x".repeat(length));
+                    }));
+        node.add("s262140", 1).add("s400000", 1).start().pass(600);
+
+        assertThat(attempts).containsExactlyInAnyOrder("s262140", "s400000");
+        assertThat(node.held()).hasSize(1);
+        assertThat(failure()).contains("has run, but its result has more than 262144 bytes");
+    }
+
+    private record Sorted(List<Long> values) {
+        Sorted {
+            values.sort(null);
+        }
+    }
+
+    @Test
+    void a_record_may_change_its_list_in_its_constructor() {
+        node.reactions.put("s/1", context -> {
+            var sorted = context.once("sort", Sorted.class, () -> new Sorted(new ArrayList<>(List.of(9L, 7L))));
+            send(context, "paid", "Add", sorted.values().get(0));
+        });
+        assertThat(node.add("s", 1).start().pass(5).total("paid")).isEqualTo(7);
     }
 
     @Test

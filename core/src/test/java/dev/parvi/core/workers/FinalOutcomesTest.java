@@ -22,15 +22,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the outcomes of consumers' commands at their receiver, with copies of it that all believe to be its owner. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class FinalOutcomesTest {
     private static final EntityCommand TAKE = ofConsumer("Take", 70, "key");
 
-    private final VirtualNode node = new VirtualNode();
+    private VirtualNode node;
+
+    FinalOutcomesTest(boolean hasIntents) {
+        node = hasIntents ? VirtualNode.withIntents() : new VirtualNode();
+    }
 
     @Test
     void a_rejection_stays_although_the_entity_would_accept_the_command_now() {
@@ -175,6 +182,7 @@ class FinalOutcomesTest {
 
     @Test
     void the_successor_completes_an_open_intent_instead_of_deciding_again() {
+        node = VirtualNode.withIntents();
         node.add("a", 100);
         var paused = new LedgerCopy(node.store, "a");
         var first = paused.submit(TAKE);
@@ -189,6 +197,7 @@ class FinalOutcomesTest {
 
     @Test
     void an_intent_from_before_a_restore_does_not_get_a_lost_revision() {
+        node = VirtualNode.withIntents();
         node.add("a", 100);
         var unused = new LedgerCopy(node.store, "a").submit(TAKE);
         var restored = new LedgerCopy(node.store, "a").inGeneration(500_000);
@@ -198,6 +207,7 @@ class FinalOutcomesTest {
 
     @Test
     void an_intent_is_void_if_a_client_takes_its_revision() {
+        node = VirtualNode.withIntents();
         node.add("a", 100);
         var paused = new LedgerCopy(node.store, "a");
         var unused = paused.submit(TAKE);

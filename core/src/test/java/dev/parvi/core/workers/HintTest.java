@@ -2,8 +2,11 @@ package dev.parvi.core.workers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that hints make deliveries sooner and idle workers quieter, and that nothing depends on them. */
@@ -48,6 +51,51 @@ class HintTest {
         node.getsAllHints = false;
         node.pass(1);
         assertThat(readsIn(10)).isEqualTo(100 * DeliveryStore.WORKERS);
+    }
+
+    @Test
+    void workers_rest_while_the_store_is_quiet_and_read_when_it_changes() {
+        node.start().pass(20).quietSince = 0;
+        node.pass(5);
+
+        assertThat(readsIn(60)).isEqualTo(2 * DeliveryStore.WORKERS);
+
+        node.add("s1", 1).quietSince = Tick.NEVER;
+        assertThat(node.pass(1).received).containsExactly("s1/1");
+    }
+
+    @Test
+    void a_timer_is_punctual_while_the_workers_rest() {
+        node.reactions.put(
+                "s1", context -> VirtualNode.send(context.at(node.now().plusSeconds(100)), "a", "Add", 1));
+        node.add("s1", 1).start().pass(1).quietSince = 0;
+
+        assertThat(node.pass(98.9).total("a")).isZero();
+        assertThat(node.pass(0.2).total("a")).isEqualTo(1);
+    }
+
+    @Test
+    void a_slow_delivery_delays_no_hinted_event_and_the_position_stays_before_it() {
+        var other = IntStream.iterate(2, n -> n + 1)
+                .mapToObj(n -> "s" + n)
+                .filter(id -> node.store.workerOf("ledger/" + id) == node.store.workerOf("ledger/s1"))
+                .findFirst()
+                .orElseThrow();
+        node.reactions.put("s1", context -> context.await(new CompletableFuture<>()));
+        node.start()
+                .pass(1)
+                .add("s1", 1)
+                .hint("s1")
+                .pass(0.2)
+                .add(other, 1)
+                .hint(other)
+                .pass(0);
+
+        assertThat(node.received).containsExactly("s1/1", other + "/1");
+        assertThat(node.pass(0.5).held()).isEmpty();
+
+        node.kill().reactions.clear();
+        assertThat(node.start().received).containsExactly("s1/1", other + "/1", "s1/1", other + "/1");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.parvi.core.workers;
 
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.Owner;
 import dev.parvi.core.outcomes.Sequencer;
@@ -46,6 +47,11 @@ final class LedgerCopy implements Owner<LedgerCopy.Call>, CommandPipeline.Archiv
                 .forEach(stored -> pipeline.replay(stored.event(), stored.revision()));
         sequencer = new Sequencer<>(this, pipeline);
         sequencer.onStored(pipeline.revision());
+    }
+
+    LedgerCopy expectingLateAppend() {
+        sequencer.expectLateAppend();
+        return this;
     }
 
     LedgerCopy inGeneration(long generation) {
@@ -129,10 +135,11 @@ final class LedgerCopy implements Owner<LedgerCopy.Call>, CommandPipeline.Archiv
     }
 
     @Override
-    public Runnable prepare(List<EventRecord> events, CommandPipeline.Version<?, ?> before) {
+    public Runnable prepare(
+            List<EventRecord> events, List<LogAppend> companions, CommandPipeline.Version<?, ?> before) {
         return () -> appends.add(() -> {
-            if (logs.append(entity(), before.revision(), events).join())
-                sequencer.onStored(before.revision() + events.size());
+            if (logs.append(new LogAppend(entity(), before.revision(), events), companions)
+                    .join()) sequencer.onStored(before.revision() + events.size());
             else fail(new NotServing("fence lost"));
         });
     }

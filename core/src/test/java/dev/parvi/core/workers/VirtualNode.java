@@ -71,11 +71,13 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     EntityClient receiver = command -> CompletableFuture.completedFuture(ask(command));
     long clockErrorMillis;
     boolean getsAllHints;
+    boolean carriesSteps;
+    long quietSince = Tick.NEVER;
     int handledEarly;
     boolean divides;
     boolean isAbandoned;
 
-    private final DeliveryStore faulty;
+    final DeliveryStore faulty;
     private final List<WorkerLoop> workers = new ArrayList<>();
     private final Map<Integer, Worker> readers = new HashMap<>();
     private final List<Quarters> quarters = new ArrayList<>();
@@ -91,6 +93,16 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
 
     VirtualNode() {
         this(new InMemoryStore());
+    }
+
+    /** Returns a node whose store writes each log on its own, like Cassandra. */
+    static VirtualNode withIntents() {
+        return new VirtualNode(new InMemoryStore() {
+            @Override
+            public boolean appendsTogether() {
+                return false;
+            }
+        });
     }
 
     VirtualNode(EventStore events) {
@@ -242,6 +254,16 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     @Override
     public boolean getsAllHints() {
         return getsAllHints;
+    }
+
+    @Override
+    public boolean carriesSteps() {
+        return carriesSteps;
+    }
+
+    @Override
+    public boolean isQuietSince(long time) {
+        return quietSince < time;
     }
 
     long total(String id) {

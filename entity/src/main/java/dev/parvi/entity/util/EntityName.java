@@ -5,6 +5,8 @@ package dev.parvi.entity.util;
  * several.
  */
 public record EntityName(String type, String id) {
+
+    private static final String PROBE = "parvi-probe";
     private static final char SEPARATOR = '/';
 
     /** Splits the text of a name. A text without a slash has an empty type. */
@@ -26,5 +28,11 @@ public record EntityName(String type, String id) {
     @Override
     public String toString() {
         return text();
+    }
+
+    /** Returns whether this is the type or the name of the entity that nodes have for their own checks. Nothing of it is stored. */
+    public static boolean isProbe(String typeOrName) {
+        return typeOrName.startsWith(PROBE)
+                && (typeOrName.length() == PROBE.length() || typeOrName.charAt(PROBE.length()) == '/');
     }
 }

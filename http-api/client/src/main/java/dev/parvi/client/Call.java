@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Call<R>(
         ParviClient parvi,
+        Owners.@Nullable Receiver receiver,
         String method,
         String path,
         byte @Nullable [] body,
@@ -45,6 +46,7 @@ record Call<R>(
 
     Call(
             ParviClient parvi,
+            Owners.@Nullable Receiver receiver,
             String method,
             String path,
             byte @Nullable [] body,
@@ -54,17 +56,19 @@ record Call<R>(
             Duration timeout,
             Function<AttemptResponse, R> reading,
             @Nullable R otherwise) {
-        this(parvi, method, path, body, mediaType, key, revision, timeout, reading, otherwise, null, false);
+        this(parvi, receiver, method, path, body, mediaType, key, revision, timeout, reading, otherwise, null, false);
     }
 
     Call<R> until(Predicate<R> other) {
         return new Call<>(
-                parvi, method, path, body, mediaType, key, revision, timeout, reading, otherwise, other, false);
+                parvi, receiver, method, path, body, mediaType, key, revision, timeout, reading, otherwise, other,
+                false);
     }
 
     Call<Empty> withoutWaiting() {
         return new Call<>(
                 parvi,
+                receiver,
                 method,
                 path,
                 body,
@@ -83,6 +87,7 @@ record Call<R>(
             throw new IllegalArgumentException("key: must have 1 to 256 printable ASCII characters");
         return new Call<>(
                 parvi,
+                receiver,
                 method,
                 path,
                 body,
@@ -99,18 +104,43 @@ record Call<R>(
     Call<R> ifRevision(long other) {
         if (other < 0) throw new IllegalArgumentException("revision: must be at least 0");
         return new Call<>(
-                parvi, method, path, body, mediaType, key, other, timeout, reading, otherwise, condition, onlyStarts);
+                parvi,
+                receiver,
+                method,
+                path,
+                body,
+                mediaType,
+                key,
+                other,
+                timeout,
+                reading,
+                otherwise,
+                condition,
+                onlyStarts);
     }
 
     Call<R> within(Duration other) {
         ClientOptions.requirePositive("timeout", other);
         return new Call<>(
-                parvi, method, path, body, mediaType, key, revision, other, reading, otherwise, condition, onlyStarts);
+                parvi,
+                receiver,
+                method,
+                path,
+                body,
+                mediaType,
+                key,
+                revision,
+                other,
+                reading,
+                otherwise,
+                condition,
+                onlyStarts);
     }
 
     Call<Approximate<R>> approximate() {
         return new Call<>(
                 parvi,
+                receiver,
                 method,
                 path,
                 body,
@@ -176,6 +206,7 @@ record Call<R>(
         if (unchanged != ANY_REVISION)
             request.setHeader("If-None-Match", "\"" + unchanged + "\"")
                     .setHeader("Prefer", "wait=" + (attempt.toSeconds() + 1));
+        if (receiver != null && parvi.nodes().size() > 1) request.setHeader(Owners.HEADER, "?1");
         parvi.addHeaders(request);
         return request.build();
     }

@@ -43,7 +43,7 @@ final class EventSubscription<E> implements Flow.Subscription {
         this.position = position;
         this.subscriber = subscriber;
         this.serial = new SerialExecutor(parvi.executor());
-        this.nodes = new NodeRotation(parvi.nodes());
+        this.nodes = new NodeRotation(parvi.nodes(), null);
         this.parser = new SseParser(frame -> {});
     }
 

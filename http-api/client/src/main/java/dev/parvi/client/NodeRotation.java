@@ -1,6 +1,7 @@
 package dev.parvi.client;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Selects the nodes for one call and observes the delay of each. Not thread-safe. */
 final class NodeRotation {
@@ -9,11 +10,12 @@ final class NodeRotation {
     private final boolean[] pauses;
     private int current;
 
-    NodeRotation(Nodes nodes) {
+    /** @param receiver the first attempt goes to its owner, if that is known */
+    NodeRotation(Nodes nodes, Owners.@Nullable Receiver receiver) {
         this.nodes = nodes;
         this.pauseEnds = new long[nodes.size()];
         this.pauses = new boolean[nodes.size()];
-        this.current = nodes.preferred();
+        this.current = nodes.owners().of(receiver, nodes.preferred());
     }
 
     /** Returns the next node to use. */

@@ -9,12 +9,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Nodes {
     private final List<String> bases;
     private final AtomicInteger preferred;
+    private final Owners owners = new Owners();
 
     Nodes(List<URI> nodes) {
         this.bases = nodes.stream()
                 .map(node -> node.toString().replaceFirst("/+$", ""))
                 .toList();
         this.preferred = new AtomicInteger(ThreadLocalRandom.current().nextInt(nodes.size()));
+    }
+
+    Owners owners() {
+        return owners;
     }
 
     int size() {

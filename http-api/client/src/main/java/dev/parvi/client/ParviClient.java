@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,8 +85,7 @@ public final class ParviClient implements AutoCloseable {
      */
     public <R extends Message> Command<R> command(
             String type, String id, String method, Message request, R replyPrototype) {
-        return new Command<>(
-                call(path(type, id, method), request, replyPrototype).withKey(newKey()));
+        return new Command<>(call(type, id, method, request, replyPrototype).withKey(newKey()));
     }
 
     /**
@@ -95,7 +95,7 @@ public final class ParviClient implements AutoCloseable {
      */
     public <R extends Message> Query<R> query(
             String type, String id, String method, Message request, R replyPrototype) {
-        return new Query<>(call(path(type, id, method), request, replyPrototype));
+        return new Query<>(call(type, id, method, request, replyPrototype));
     }
 
     /** Creates a command with a custom path. Throws an {@link IllegalArgumentException} if the request does not match the path. */
@@ -119,6 +119,7 @@ public final class ParviClient implements AutoCloseable {
         var nothing = Empty.getDefaultInstance();
         return new Command<>(new Call<>(
                         this,
+                        new Owners.Receiver(type, id),
                         "DELETE",
                         path,
                         null,
@@ -204,6 +205,22 @@ public final class ParviClient implements AutoCloseable {
         return nodes;
     }
 
+    /** Takes what a response says about owners. Unknown nodes are asked in the background, so that no call waits for one that is down. */
+    void learn(int node, Owners.@Nullable Receiver receiver, AttemptResponse answer) {
+        if (!nodes.owners().learn(node, receiver, answer.placement())) return;
+        IntStream.range(0, nodes.size())
+                .filter(other -> !nodes.owners().knows(other))
+                .forEach(other -> {
+                    var request = HttpRequest.newBuilder(nodes.resolve(other, "/"))
+                            .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
+                            .timeout(options.connectTimeout())
+                            .setHeader(Owners.HEADER, "?1");
+                    options.headers().forEach(request::setHeader);
+                    var unused =
+                            exchange(request.build()).thenAcceptAsync(named -> learn(other, null, named), executor);
+                });
+    }
+
     Executor executor() {
         return executor;
     }
@@ -236,11 +253,12 @@ public final class ParviClient implements AutoCloseable {
         return answer;
     }
 
-    private <R extends Message> Call<R> call(String path, Message request, R prototype) {
+    private <R extends Message> Call<R> call(String type, String id, String method, Message request, R prototype) {
         return new Call<>(
                 this,
+                new Owners.Receiver(type, id),
                 "POST",
-                path,
+                path(type, id, method),
                 request.toByteArray(),
                 PROTOBUF,
                 "",
@@ -251,7 +269,8 @@ public final class ParviClient implements AutoCloseable {
     }
 
     <R> Call<R> get(String path, Function<AttemptResponse, R> reading, @Nullable R otherwise) {
-        return new Call<>(this, "GET", path, null, JSON, "", Call.ANY_REVISION, options.timeout(), reading, otherwise);
+        return new Call<>(
+                this, null, "GET", path, null, JSON, "", Call.ANY_REVISION, options.timeout(), reading, otherwise);
     }
 
     private static <R extends Message> R parse(AttemptResponse answer, R prototype) {
@@ -306,6 +325,7 @@ public final class ParviClient implements AutoCloseable {
             var isBinary = responseBody.isEmpty() && (field == null || Binding.isMessage(field));
             return new Call<>(
                     parvi,
+                    new Owners.Receiver(template, id),
                     method,
                     target(id, request),
                     isBinary ? binary(request, field) : json(request, field),

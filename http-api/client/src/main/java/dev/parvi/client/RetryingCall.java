@@ -41,7 +41,7 @@ final class RetryingCall<R> {
     RetryingCall(Call<R> call) {
         this.call = call;
         this.parvi = call.parvi();
-        this.nodes = new NodeRotation(parvi.nodes());
+        this.nodes = new NodeRotation(parvi.nodes(), call.receiver());
     }
 
     CompletableFuture<Reply<R>> start() {
@@ -89,6 +89,7 @@ final class RetryingCall<R> {
     }
 
     private void onAnswer(AttemptResponse answer) {
+        parvi.learn(nodes.current(), call.receiver(), answer);
         var verdict = RetryAdvice.of(answer, call.mediaType());
         if (verdict != RetryAdvice.COMPLETED && verdict != RetryAdvice.WAITING) latest = answer.problem();
         switch (verdict) {
@@ -153,6 +154,7 @@ final class RetryingCall<R> {
         if (wasSent && !(failure instanceof IOException || failure instanceof TimeoutException))
             throw new IllegalStateException(call + " failed: " + failure, failure);
         parvi.nodes().avoid(nodes.current());
+        parvi.nodes().owners().forget(nodes.current());
         again(Duration.ZERO);
     }
 

@@ -1,5 +1,7 @@
 package dev.parvi.http.admission;
 
+import dev.parvi.tasks.BackgroundTask;
+import dev.parvi.tasks.BusyTimer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -29,6 +31,7 @@ public final class Admission {
     private final Counters counters = new Counters();
     private final AdaptiveLimit limit;
     private final RequestLimiter limiter;
+    private final BusyTimer sweeps;
     private final AtomicLong bodyBytes = new AtomicLong();
     private final Rates<String> entities;
     private final Rates<Source> callers;
@@ -36,11 +39,14 @@ public final class Admission {
 
     /**
      * @param executor runs the requests that were queued
+     * @param afterPause runs its argument after a few milliseconds
      */
-    public Admission(AdmissionSettings settings, Executor executor) {
+    public Admission(AdmissionSettings settings, Executor executor, Consumer<Runnable> afterPause) {
         this.settings = settings;
         this.limit = new AdaptiveLimit(settings, System.nanoTime());
         this.limiter = new RequestLimiter(settings, limit, executor);
+        this.sweeps = new BusyTimer(
+                afterPause, limiter::hasQueue, BackgroundTask.guarded("request-queue", () -> sweep(System.nanoTime())));
         this.entities = new Rates<>(settings.entityRateMax(), settings.ratesMax());
         this.principals = new Rates<>(settings.principalRateMax(), settings.ratesMax());
         this.callers = new Rates<>(settings.sourceRateMax(), settings.ratesMax());
@@ -98,10 +104,11 @@ public final class Admission {
         var isTimed = work == Work.TIMED;
         if (!limiter.enter(isTimed, System.nanoTime(), maxWait, onPermit, () -> onRefused.accept(overloaded())))
             onRefused.accept(overloaded());
+        else if (limiter.hasQueue()) sweeps.onBusy();
     }
 
-    /** Refuses requests that have waited too long. Call it every few milliseconds. */
-    public void sweep(long nowNanos) {
+    /** Refuses requests that have waited too long. */
+    void sweep(long nowNanos) {
         limiter.sweep(nowNanos);
     }
 

@@ -49,6 +49,10 @@ final class RequestLimiter {
         return true;
     }
 
+    synchronized boolean hasQueue() {
+        return !queue.isEmpty();
+    }
+
     synchronized boolean hasCapacity() {
         return requests < requestsMax && (running < limit.get() || queue.size() < queueMax);
     }

@@ -29,11 +29,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Processes commands and queries, from the headers of the request to the response. */
+/** Processes commands and queries. Each protocol decodes its request into a target, a head and a message, and all share the rest. */
 public final class EntityCalls {
     private final EntityClient client;
     private final EntityHistory history;
@@ -80,6 +81,20 @@ public final class EntityCalls {
         return exchange.decode(request).thenCompose(message -> exchange.send(message, exchange::completed));
     }
 
+    /** Responds to a call whose protocol carries whole messages. {@code message} reads the request, once the node has room for it. */
+    public CompletableFuture<HttpResponse> call(
+            Target target,
+            RequestHead head,
+            BodyFormat format,
+            PendingAnswer pending,
+            Supplier<CompletableFuture<byte[]>> message) {
+        requireCapacity(target);
+        var exchange = new Exchange(target, head, false, pending);
+        exchange.format = format;
+        return message.get()
+                .thenCompose(bytes -> exchange.send(messages.ofMessage(bytes, format, target), exchange::completed));
+    }
+
     /**
      * Sends an empty request to a query, and responds with what {@code shown} returns for its reply. Throws a {@link Refusal} that names
      * {@code parameter} if the query does not accept an empty request.
@@ -91,7 +106,7 @@ public final class EntityCalls {
             PendingAnswer pending,
             Function<CommandOutcome.Completed, HttpResponse> shown) {
         pending.setMetrics(target.route().metrics());
-        var request = messages.empty(target.route(), parameter);
+        var request = messages.empty(target, parameter);
         requireCapacity(target);
         return new Exchange(target, head, true, pending).send(request, shown);
     }

@@ -20,6 +20,7 @@ import dev.parvi.http.validation.Rules;
 import dev.parvi.transcoding.Binding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
@@ -50,19 +51,39 @@ public final class RequestMessages {
     }
 
     /**
-     * Returns a request without fields. Throws a {@link Refusal} that names {@code parameter}, which caused this request, if the method
+     * Returns a request without fields, except the id. Throws a {@link Refusal} that names {@code parameter}, which caused this request, if the method
      * does not accept it.
      */
-    public Message empty(MethodRoute route, String parameter) {
+    public Message empty(Target target, String parameter) {
         try {
-            return complete(route.method().request().newBuilderForType(), ProblemKind.INVALID_PARAMETER);
+            var message = target.route().method().request().newBuilderForType();
+            readId(target, message);
+            return complete(message, ProblemKind.INVALID_PARAMETER);
         } catch (Refusal refusal) {
-            throw Refusal.ofField(
-                    ProblemKind.INVALID_PARAMETER,
-                    parameter,
-                    "calls the query " + route.method().name() + ", which does not accept an empty request: "
-                            + refusal.problem().detail());
+            throw notEmpty(target.route(), parameter, refusal);
         }
+    }
+
+    /** Throws like {@link #empty} if that would refuse any id. */
+    public void requireEmptyFits(MethodRoute route, String parameter) {
+        try {
+            complete(route.method().request().newBuilderForType(), ProblemKind.INVALID_PARAMETER);
+        } catch (Refusal refusal) {
+            var id = route.idField();
+            if (id == null
+                    || !refusal.problem().faults().stream()
+                            .allMatch(fault ->
+                                    List.of(id.getName(), id.getJsonName()).contains(fault.field())))
+                throw notEmpty(route, parameter, refusal);
+        }
+    }
+
+    private static Refusal notEmpty(MethodRoute route, String parameter, Refusal cause) {
+        return Refusal.ofField(
+                ProblemKind.INVALID_PARAMETER,
+                parameter,
+                "calls the query " + route.method().name() + ", which does not accept an empty request: "
+                        + cause.problem().detail());
     }
 
     Message ofBody(byte[] body, BodyFormat format, Target target, HttpRequest request) {
@@ -81,6 +102,28 @@ public final class RequestMessages {
         if (chosen != null && chosen.binding().hasParameters()) readParameters(request, target, message);
         readPath(target, message);
         return complete(message, ProblemKind.INVALID_BODY);
+    }
+
+    /** Reads a request that is one whole message, as in gRPC and Connect. */
+    public Message ofMessage(byte[] bytes, BodyFormat format, Target target) {
+        var message = target.route().method().request().newBuilderForType();
+        if (format != BodyFormat.JSON) readBinary(bytes, message);
+        else if (bytes.length > 0) readJson(bytes, null, target.route(), message);
+        readId(target, message);
+        return complete(message, ProblemKind.INVALID_BODY);
+    }
+
+    /** Does for a request without a custom path what {@link #readPath} does with the id. */
+    private static void readId(Target target, Message.Builder message) {
+        var field = target.route().idField();
+        if (field == null) return;
+        var sent = valueAt(field.getName(), message);
+        if (sent != null && !sent.equals(target.id()))
+            throw Refusal.ofField(
+                    ProblemKind.INVALID_BODY,
+                    field.getName(),
+                    "is not " + Text.shortened(target.id()) + ", the id of the entity");
+        message.setField(field, target.id());
     }
 
     /** Reads a request that did not come over HTTP. */

@@ -47,10 +47,14 @@ public record RequestHead(
 
     /** Parses the headers. Throws a {@link Refusal} that names the header if one is invalid. */
     public static RequestHead of(HttpRequest request, HttpSettings settings) {
-        var reader = new Reader(settings);
-        var headers = headers(request).iterator();
-        while (headers.hasNext()) reader.read(headers.next());
-        return reader.toHead();
+        return new Reader(settings, request).toHead(Optional.empty());
+    }
+
+    /** Parses the metadata of gRPC or Connect, where a revision needs no quotes. */
+    public static RequestHead ofCall(HttpRequest request, HttpSettings settings, Optional<Duration> deadline) {
+        var reader = new Reader(settings, request);
+        if (reader.ifMatch.matches("\\d+")) reader.ifMatch = '"' + reader.ifMatch + '"';
+        return reader.toHead(deadline);
     }
 
     /**
@@ -123,6 +127,13 @@ public record RequestHead(
                 value = value.isEmpty() ? header.value() : value + "," + header.value();
         }
         return value;
+    }
+
+    /** Returns whether the value of a header or parameter names gzip. Throws a {@link Refusal} if it names another compression. */
+    public static boolean isGzip(String name, String encoding) {
+        if (encoding.isEmpty() || encoding.equalsIgnoreCase("identity")) return false;
+        if (encoding.equalsIgnoreCase("gzip") || encoding.equalsIgnoreCase("x-gzip")) return true;
+        throw Refusal.ofField(ProblemKind.UNSUPPORTED_MEDIA_TYPE, name, "send the body with gzip, or uncompressed");
     }
 
     /** Returns whether the client waits for a 100 (Continue) response before it sends the body. */
@@ -250,8 +261,10 @@ public record RequestHead(
         private String lastEventId = "";
         private String prefer = "";
 
-        Reader(HttpSettings settings) {
+        Reader(HttpSettings settings, HttpRequest request) {
             this.settings = settings;
+            var headers = headers(request).iterator();
+            while (headers.hasNext()) read(headers.next());
         }
 
         void read(HttpHeader header) {
@@ -266,7 +279,7 @@ public record RequestHead(
                 case "last-event-id" -> lastEventId = single(header, lastEventId);
                 case "prefer" -> prefer = joined(prefer, header.value());
                 case "accept" -> accept = joined(accept, header.value());
-                case "content-encoding" -> requireIdentity(header.value());
+
                 default -> {}
             }
         }
@@ -281,12 +294,7 @@ public record RequestHead(
             return before.isEmpty() ? value : before + "," + value;
         }
 
-        private static void requireIdentity(String encoding) {
-            if (encoding.isEmpty() || encoding.equalsIgnoreCase("identity")) return;
-            throw Refusal.ofField(ProblemKind.UNSUPPORTED_MEDIA_TYPE, "Content-Encoding", "send the body uncompressed");
-        }
-
-        RequestHead toHead() {
+        RequestHead toHead(Optional<Duration> deadline) {
             requireValid("Idempotency-Key", key, settings.limits().keyLengthMax());
             requireValid(settings.principalHeader(), principal, PRINCIPAL_LENGTH_MAX);
             return new RequestHead(
@@ -294,8 +302,8 @@ public record RequestHead(
                     ifMatch.isEmpty() ? EntityCommand.ANY_REVISION : revision(ifMatch),
                     minRevision.isEmpty() ? CURRENT : minRevision(minRevision),
                     ifNoneMatch,
-                    requestTimeout.isEmpty()
-                            ? settings.waiting().requestTimeout()
+                    requestTimeout.isEmpty() || deadline.isPresent()
+                            ? deadline.orElse(settings.waiting().requestTimeout())
                             : timeout(requestTimeout, settings.waiting().requestTimeoutMax()),
                     trace,
                     accept,

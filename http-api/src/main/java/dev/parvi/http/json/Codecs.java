@@ -153,7 +153,8 @@ public final class Codecs {
         }
     }
 
-    private static byte[] withUnreadable(byte[] value, List<JsonCheck.Fault> unreadable) {
+    /** Adds the member {@code unreadable} after a value, as {@link #toMember} does. */
+    public static byte[] withUnreadable(byte[] value, List<JsonCheck.Fault> unreadable) {
         if (unreadable.isEmpty()) return value;
         var json = new JsonBytes();
         json.raw(value);

@@ -3,6 +3,7 @@ package dev.parvi.http.live;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.http.json.JsonBytes;
+import dev.parvi.protobuf.LiveUpdate;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -67,19 +68,29 @@ public final class LiveValue {
             /** A problem that another attempt may not have. It does not replace a value. */
             DELAY
         }
+    }
 
-        /** Returns the event of a stream. */
-        public ByteString toFrame(String path) {
+    /** What a stream shows for a path. */
+    public record Update(String path, Shown shown) {
+        /** Returns the message of gRPC and Connect. */
+        public LiveUpdate toMessage() {
+            var update = LiveUpdate.newBuilder().setWatch(path).setRevision(shown.revision);
+            var json = shown.json.utf8String();
+            return (shown.kind == Shown.Kind.VALUE ? update.setValue(json) : update.setProblem(json)).build();
+        }
+
+        /** Returns the server-sent event. */
+        public ByteString toFrame() {
             var body = new JsonBytes();
             body.open('{');
             body.field("watch");
             body.string(path);
-            if (revision > 0) {
+            if (shown.revision > 0) {
                 body.field("revision");
-                body.quoted(Long.toString(revision));
+                body.quoted(Long.toString(shown.revision));
             }
-            body.field(kind == Kind.VALUE ? "value" : "problem");
-            body.raw(json.toArray());
+            body.field(shown.kind == Shown.Kind.VALUE ? "value" : "problem");
+            body.raw(shown.json.toArray());
             body.close('}');
             return ByteString.fromString("data: ")
                     .concat(ByteString.fromArrayUnsafe(body.toBytes()))
@@ -95,26 +106,26 @@ public final class LiveValue {
     }
 
     /** Returns the current value, and then each other one that it has when the stream asks for more. */
-    public static Source<ByteString, NotUsed> frames(Watches watches, Subject subject) {
+    public static Source<Update, NotUsed> updates(Watches watches, Subject subject) {
         return Source.lazySource(() -> {
                     var value = new LiveValue(watches, subject);
                     return Source.unfoldAsync(
                                     value,
                                     same -> value.next()
-                                            .thenApply(frame -> frame.map(bytes -> Pair.create(value, bytes))))
+                                            .thenApply(next -> next.map(update -> Pair.create(value, update))))
                             .watchTermination((nothing, done) ->
                                     done.whenCompleteAsync((end, failure) -> value.close(), Runnable::run));
                 })
                 .mapMaterializedValue(any -> NotUsed.getInstance());
     }
 
-    private CompletableFuture<Optional<ByteString>> next() {
+    private CompletableFuture<Optional<Update>> next() {
         var before = last;
         return Futures.repeat(() -> awaitChange()
                         .thenCompose(changed -> isClosed ? Futures.done() : read())
                         .thenApply(done -> !isClosed && last == before))
-                .thenApply(
-                        done -> Optional.ofNullable(isClosed ? null : last).map(shown -> shown.toFrame(subject.path)));
+                .thenApply(done ->
+                        Optional.ofNullable(isClosed ? null : last).map(shown -> new Update(subject.path, shown)));
     }
 
     private CompletableFuture<Void> awaitChange() {

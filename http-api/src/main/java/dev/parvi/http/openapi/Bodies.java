@@ -25,16 +25,20 @@ final class Bodies {
 
     /** Describes the request body of a custom path that has one. */
     JsonObject ofRequest(Binding binding) {
-        var message = binding.rpc().getInputType();
         var field = binding.bodyField();
-        if (field != null) return ofRequest(of(field, schemas.of(field)));
-        var inPath = binding.pathFields();
+        var start = field == null ? "" : field.getName() + ".";
+        var inPath = binding.pathFields().stream()
+                .filter(name -> name.startsWith(start))
+                .map(name -> name.substring(start.length()))
+                .toList();
+        if (field != null && inPath.isEmpty()) return ofRequest(of(field, schemas.of(field)));
+        var message = field == null ? binding.rpc().getInputType() : field.getMessageType();
         return ofRequest(inBothForms(schemas.without(message, inPath), examples.without(message, inPath)));
     }
 
     private JsonObject ofRequest(JsonObject content) {
         return new JsonObject()
-                .put("description", "At most " + contract.bodyBytesMax() + " bytes, without Content-Encoding.")
+                .put("description", "At most " + contract.bodyBytesMax() + " bytes, also when gzip is unpacked.")
                 .put("content", content);
     }
 

@@ -19,6 +19,7 @@ import dev.parvi.http.exchange.RequestHead;
 import dev.parvi.http.responses.Answers;
 import dev.parvi.http.responses.PendingAnswer;
 import dev.parvi.http.routes.MethodRoute;
+import dev.parvi.http.routes.Target;
 import dev.parvi.http.streams.EntityHistory.EntityHead;
 import dev.parvi.http.streams.EntityHistory.Listed;
 import dev.parvi.http.streams.EntityQuery;
@@ -64,22 +65,23 @@ public final class ListReplies {
 
     /** Prepares the queries of a request. Throws a {@link Refusal} if the query does not accept an empty request. */
     Queries of(MethodRoute query, RequestHead head, PendingAnswer pending) {
-        return new Queries(query, messages.empty(query, EntityQuery.WITH), head, pending);
+        messages.requireEmptyFits(query, EntityQuery.WITH);
+        return new Queries(query, head, pending);
     }
 
     /** The queries of one request. */
     final class Queries {
         private final MethodRoute query;
-        private final Message request;
+
         private final RequestHead head;
         private final PendingAnswer pending;
         private final long deadlineNanos;
         private volatile boolean hasMissedAny;
         private volatile boolean dependsOnContext;
 
-        private Queries(MethodRoute query, Message request, RequestHead head, PendingAnswer pending) {
+        private Queries(MethodRoute query, RequestHead head, PendingAnswer pending) {
             this.query = query;
-            this.request = request;
+
             this.head = head;
             this.pending = pending;
             // Earlier than that of the request, so that one slow entity does not prevent the response.
@@ -105,8 +107,10 @@ public final class ListReplies {
         }
 
         private CompletableFuture<byte[]> ask(EntityHead entity) {
+            Message request;
             StateGuard guard;
             try {
+                request = messages.empty(Target.of(entity.id(), query), EntityQuery.WITH);
                 guard = callers.guard(query.access(), entity.id(), request, pending);
             } catch (Refusal refusal) {
                 return CompletableFuture.completedFuture(Answers.listed(entity, refusal.problem()));

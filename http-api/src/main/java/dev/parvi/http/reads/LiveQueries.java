@@ -101,7 +101,7 @@ public record LiveQueries(
         var isSteady = !asked.dependsOnContext();
         return outcome.fold(
                 completed -> LiveValue.Shown.value(
-                        ByteString.fromArrayUnsafe(answers.json(completed, watched.target.route())),
+                        ByteString.fromArrayUnsafe(answers.json(completed, watched.target)),
                         completed.revision(),
                         isSteady),
                 rejection -> LiveStreams.shown(HttpProblem.of(rejection), isSteady),

@@ -1,6 +1,5 @@
 package dev.parvi.http.reads;
 
-import dev.parvi.entity.NotServing;
 import dev.parvi.http.exchange.Allow;
 import dev.parvi.http.exchange.HttpProblem;
 import dev.parvi.http.exchange.ProblemKind;
@@ -17,6 +16,7 @@ import dev.parvi.http.routes.Routes;
 import dev.parvi.http.routes.Target;
 import dev.parvi.http.streams.EventStreams;
 import dev.parvi.http.streams.WatchedPaths;
+import dev.parvi.protobuf.LiveUpdate;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
@@ -42,9 +43,6 @@ public final class LiveStreams {
 
     /** The first reads of a stream are spread over a short time, because they do not pass admission control. */
     private static final int STARTS_PER_SECOND = 1_000;
-
-    private static final NotServing FULL =
-            new NotServing("this node has reached its limit of streams or of live values");
 
     private final Routes routes;
     private final EventStreams streams;
@@ -77,11 +75,23 @@ public final class LiveStreams {
                 ? CompletableFuture.completedFuture(RequestHead.queryOf(request))
                 : bodies.read(request, head.timeout(), answer)
                         .thenApply(body -> new String(body, StandardCharsets.UTF_8).strip());
-        return parameters.thenApply(text -> open(request, Lookups.parameters(() -> WatchedPaths.of(text)), answer));
+        return parameters.thenApply(text ->
+                stream(request, updates(Lookups.parameters(() -> WatchedPaths.of(text)), head, answer), answer));
     }
 
-    /** Responds with a stream of server-sent events. */
-    public HttpResponse open(HttpRequest request, List<String> paths, PendingAnswer answer) {
+    /** Returns the messages of a stream in gRPC or Connect. Empty ones are heartbeats. */
+    public Source<ByteString, NotUsed> messages(
+            HttpRequest request,
+            RequestHead head,
+            List<String> paths,
+            Function<LiveUpdate, ByteString> encoder,
+            PendingAnswer answer) {
+        var messages = updates(paths, head, answer).map(update -> encoder.apply(update.toMessage()));
+        var heartbeat = encoder.apply(LiveUpdate.getDefaultInstance());
+        return queries.callers().whileSignedIn(request, answer, streams.untilEnd(messages, heartbeat));
+    }
+
+    private Source<LiveValue.Update, NotUsed> updates(List<String> paths, RequestHead head, PendingAnswer answer) {
         var distinct = new LinkedHashSet<>(paths);
         if (distinct.isEmpty() || distinct.size() > VALUES_MAX)
             throw Refusal.ofField(
@@ -93,33 +103,36 @@ public final class LiveStreams {
         if (distinct.stream().mapToLong(String::length).sum() > PATH_CHARACTERS_MAX)
             throw Refusal.ofField(
                     ProblemKind.INVALID_PARAMETER, "watch", "may have " + PATH_CHARACTERS_MAX + " characters in all");
-        var head = RequestHead.of(request, lists.settings());
-        var values = new ArrayList<Source<ByteString, NotUsed>>();
+        var values = new ArrayList<Source<LiveValue.Update, NotUsed>>();
         var refused = 0;
         for (var path : distinct)
             try {
-                values.add(LiveValue.frames(watches, subject(path, head, answer)));
+                values.add(LiveValue.updates(watches, subject(path, head, answer)));
             } catch (Refusal refusal) {
                 // A path that cannot be watched gets its problem, and the others go on.
-                values.add(Source.single(shown(refusal.problem(), true).toFrame(path)));
+                values.add(Source.single(new LiveValue.Update(path, shown(refusal.problem(), true))));
                 refused++;
             }
         if (refused == values.size()) queries.callers().requirePrincipal(answer);
-        return stream(request, values, answer);
+        return merged(values);
     }
 
     /** Responds to the request for a list or for totals with a stream of this one value. */
     HttpResponse follow(HttpRequest request, LookupRequest lookup, RequestHead head, PendingAnswer answer) {
         var subject = subject(request.uri().toRelative().toString(), request, lookup, head, answer);
-        return stream(request, List.of(LiveValue.frames(watches, subject)), answer);
+        return stream(request, merged(List.of(LiveValue.updates(watches, subject))), answer);
     }
 
-    private HttpResponse stream(HttpRequest request, List<Source<ByteString, NotUsed>> values, PendingAnswer answer) {
+    private Source<LiveValue.Update, NotUsed> merged(List<Source<LiveValue.Update, NotUsed>> values) {
         if (!streams.hasCapacity() || watches.values() + values.size() > NODE_VALUES_MAX)
-            return Answers.notServing(FULL, "");
-        var frames = Source.from(values)
+            throw Refusal.of(ProblemKind.NOT_SERVING, "this node has reached its limit of streams or of live values");
+        return Source.from(values)
                 .throttle(STARTS_PER_SECOND / 10, Duration.ofMillis(100))
                 .flatMapMerge(values.size(), value -> value);
+    }
+
+    private HttpResponse stream(HttpRequest request, Source<LiveValue.Update, NotUsed> updates, PendingAnswer answer) {
+        var frames = updates.map(LiveValue.Update::toFrame);
         return Answers.stream(queries.callers().whileSignedIn(request, answer, streams.untilEnd(frames)));
     }
 

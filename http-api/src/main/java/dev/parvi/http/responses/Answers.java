@@ -304,6 +304,12 @@ public final class Answers {
         return codecs.toMember(outcome.reply(), route.reply());
     }
 
+    /** Like {@link #json(CommandOutcome.Completed, MethodRoute)}, but only the part of the reply that the path shows. */
+    public byte[] json(CommandOutcome.Completed outcome, Target target) {
+        var unreadable = new ArrayList<JsonCheck.Fault>(0);
+        return Codecs.withUnreadable(bytes(outcome.reply(), target, true, unreadable), unreadable);
+    }
+
     /**
      * Returns an open stream, which proxies must not cache or buffer. The connection closes at the end of the stream. Otherwise a browser
      * would reconnect on the same connection, to a node that may be leaving.

@@ -4,11 +4,14 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.http.exchange.ProblemKind;
 import dev.parvi.http.exchange.Refusal;
 import dev.parvi.http.exchange.RequestHead;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.zip.GZIPInputStream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
@@ -24,6 +27,11 @@ import org.apache.pekko.util.ByteString;
  */
 public final class BodyReader {
     private static final long DISCARDED_BYTES_MAX = 16L << 20;
+    private static final int PART_BYTES = 16 << 10;
+
+    /** The start of Pekko's message for a chunk that is longer than any body may be. */
+    private static final String CHUNK_TOO_LARGE = "HTTP chunk of ";
+
     private static final Duration DISCARD_TIMEOUT = Duration.ofSeconds(2);
 
     private final Materializer materializer;
@@ -40,48 +48,79 @@ public final class BodyReader {
 
     /** Completes with the body when it has arrived: at once and without a copy if it arrived together with the headers. */
     public CompletableFuture<byte[]> read(HttpRequest request, Duration timeout, PendingAnswer answer) {
+        var isGzip = RequestHead.isGzip("Content-Encoding", RequestHead.joined(request, "content-encoding"));
+        var sent = read(request, timeout, bytesMax, answer);
+        return isGzip ? sent.thenApply(bytes -> message(bytes, true, answer)) : sent;
+    }
+
+    /** Completes with a body that has a message within a framing. Pass the message to {@link #message}. */
+    CompletableFuture<byte[]> readFramed(HttpRequest request, Duration timeout, PendingAnswer answer) {
+        return read(request, timeout, framedBytesMax(bytesMax), answer);
+    }
+
+    /** Returns the length of the longest framing of a message, which is Base64 around an envelope. */
+    public static int framedBytesMax(int bytesMax) {
+        return (int) Math.min(Integer.MAX_VALUE, (bytesMax + 16L) / 3 * 4);
+    }
+
+    /** Returns a message without its compression. The limit applies to the result, whose memory the request holds from now on. */
+    byte[] message(byte[] sent, boolean isGzip, PendingAnswer answer) {
+        if (!isGzip && sent.length > bytesMax) throw tooLarge();
+        if (!isGzip || sent.length == 0) return sent;
+        var body = new Body(admissionFilter, bytesMax, Long.MAX_VALUE);
+        answer.setBody(body);
+        try (var in = new GZIPInputStream(new ByteArrayInputStream(sent))) {
+            for (var part = in.readNBytes(PART_BYTES); part.length > 0; part = in.readNBytes(PART_BYTES))
+                if (body.add(ByteString.fromArrayUnsafe(part)).overflowed()) throw tooLarge();
+            return body.toBytes();
+        } catch (IOException damaged) {
+            throw Refusal.of(ProblemKind.INVALID_BODY, "the body is not valid gzip");
+        } finally {
+            // The messages of a stream arrive after its response has begun.
+            if (answer.future().isCompleted()) body.forget();
+        }
+    }
+
+    private CompletableFuture<byte[]> read(HttpRequest request, Duration timeout, int max, PendingAnswer answer) {
         var entity = request.entity();
+        var isTooLarge = entity.getContentLengthOption().orElse(0) > max;
+        if (isTooLarge && (entity.isStrict() || RequestHead.expectsContinue(request))) throw tooLarge();
         if (entity instanceof HttpEntity.Strict strict) {
-            requireAnnouncedSize(strict);
             answer.setBody(Body.whole(admissionFilter, strict.data().length()));
             return CompletableFuture.completedFuture(strict.data().toArrayUnsafe());
         }
-        if (RequestHead.expectsContinue(request)) requireAnnouncedSize(entity);
-        var body = new Body(admissionFilter, bytesMax, bytesMax + DISCARDED_BYTES_MAX);
+        var body = new Body(admissionFilter, max, max + DISCARDED_BYTES_MAX);
         answer.setBody(body);
-        return read(entity, timeout, body)
-                .whenComplete((bytes, failure) -> answer.client().bodyArrived());
-    }
-
-    /** Completes with the body. Fails with a {@link Refusal} if the body is too large, too slow or incomplete. */
-    private CompletableFuture<byte[]> read(RequestEntity entity, Duration timeout, Body into) {
-        var isTooLarge = entity.getContentLengthOption().orElse(0) > bytesMax;
+        // A client of HTTP/2 reads the response while it sends, and would not get it after its stream is cancelled.
+        var refusesAtOnce = request.protocol().value().equals("HTTP/2.0");
         var read = new CompletableFuture<byte[]>();
         entity.withoutSizeLimit()
                 .getDataBytes()
                 .completionTimeout(isTooLarge ? DISCARD_TIMEOUT : timeout)
-                .runWith(Sink.fold(into, Body::add), materializer)
+                .runForeach(
+                        chunk -> {
+                            if (body.add(chunk).overflowed() && refusesAtOnce) read.completeExceptionally(tooLarge());
+                        },
+                        materializer)
                 .whenCompleteAsync(
-                        (collected, failure) -> {
+                        (done, failure) -> {
                             // A client must not send such a body again, however slowly it has arrived.
-                            if (isTooLarge || (failure == null && collected.overflowed()))
-                                read.completeExceptionally(tooLarge());
+                            if (isTooLarge || body.overflowed()) read.completeExceptionally(tooLarge());
                             else if (failure != null) read.completeExceptionally(refusal(failure));
-                            else read.complete(collected.toBytes());
+                            else read.complete(body.toBytes());
                         },
                         executor);
-        return read;
+        return read.whenComplete((bytes, failure) -> answer.client().bodyArrived());
     }
 
     /** Discards the rest of a body, within limits. Always completes normally. */
     public CompletableFuture<Boolean> discard(RequestEntity entity) {
-        return read(entity, DISCARD_TIMEOUT, new Body(admissionFilter, 0, DISCARDED_BYTES_MAX))
-                .handle((body, refusal) -> refusal == null);
-    }
-
-    /** Refuses a body whose declared length exceeds the limit. A client may declare none. */
-    private void requireAnnouncedSize(RequestEntity entity) {
-        if (entity.getContentLengthOption().orElse(0) > bytesMax) throw tooLarge();
+        return entity.withoutSizeLimit()
+                .getDataBytes()
+                .completionTimeout(DISCARD_TIMEOUT)
+                .runWith(Sink.fold(new Body(admissionFilter, 0, DISCARDED_BYTES_MAX), Body::add), materializer)
+                .handleAsync((body, failure) -> failure == null, executor)
+                .toCompletableFuture();
     }
 
     private Refusal tooLarge() {
@@ -93,6 +132,7 @@ public final class BodyReader {
         if (cause instanceof Refusal refusal) return refusal;
         if (cause instanceof TimeoutException)
             return Refusal.of(ProblemKind.BODY_TIMEOUT, "the body did not arrive in time");
+        if (String.valueOf(cause.getMessage()).startsWith(CHUNK_TOO_LARGE)) return tooLarge();
         return Refusal.of(ProblemKind.MALFORMED_REQUEST, "the body is incomplete: " + cause.getMessage());
     }
 

@@ -3,6 +3,7 @@ package dev.parvi.http.responses;
 import dev.parvi.http.admission.Client;
 import dev.parvi.http.admission.Permit;
 import dev.parvi.http.exchange.ProblemKind;
+import dev.parvi.http.routes.Target;
 import dev.parvi.http.signin.Principal;
 import dev.parvi.metrics.RequestMetrics;
 import dev.parvi.traces.RequestSpan;
@@ -31,6 +32,7 @@ public final class PendingAnswer {
     private Principal caller = Principal.ANONYMOUS;
     private Consumer<String> audit = outcome -> {};
     private @Nullable RpcProtocol protocol;
+    private @Nullable Target target;
     private @Nullable Permit permit;
     private BodyReader.@Nullable Body body;
 
@@ -77,6 +79,11 @@ public final class PendingAnswer {
         metrics = asked;
     }
 
+    public void setTarget(Target asked) {
+        target = asked;
+        metrics = asked.route().metrics();
+    }
+
     /** Sets the span that ends with the response. */
     public void setSpan(RequestSpan begun) {
         span = begun;
@@ -119,7 +126,8 @@ public final class PendingAnswer {
 
     private HttpResponse filtered(HttpResponse response) {
         try {
-            var translated = protocol == null ? response : protocol.translate(response);
+            var translated =
+                    protocol == null ? filter.withPlacement(request, response, target) : protocol.translate(response);
             return filter.apply(request, isLast ? Answers.closing(translated) : translated);
         } catch (RuntimeException | Error failure) {
             outcome = ProblemKind.INTERNAL.code();

@@ -3,11 +3,15 @@ package dev.parvi.http.responses;
 import dev.parvi.http.exchange.Cors;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.exchange.RequestHead;
+import dev.parvi.http.routes.Target;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.scaladsl.model.HttpEntity;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
+import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
+import org.jspecify.annotations.Nullable;
 
 /** Applies compression, CORS headers and connection handling to every response, just before it is sent. */
 public final class ResponseFilter {
@@ -20,12 +24,17 @@ public final class ResponseFilter {
     /** An upper bound for the length of a response's headers. */
     private static final int HEAD_BYTES = 4 << 10;
 
+    private static final String PLACEMENT = "Parvi-Placement";
+
     private final HttpSettings settings;
     private final Cors cors;
     private final Gzip gzip;
+    private final UnaryOperator<String> placement;
     private volatile boolean closing;
 
-    public ResponseFilter(HttpSettings settings, Cors cors) {
+    /** @param placement returns the value of that header for an entity */
+    public ResponseFilter(HttpSettings settings, Cors cors, UnaryOperator<String> placement) {
+        this.placement = placement;
         this.settings = settings;
         this.cors = cors;
         this.gzip = new Gzip(settings.gzipBytesMin());
@@ -34,6 +43,13 @@ public final class ResponseFilter {
     /** Closes each connection after its next response. */
     public void closeConnections() {
         closing = true;
+    }
+
+    /** Only clients that ask get the header, and only after a success, because it shows whether the entity is in memory. */
+    HttpResponse withPlacement(HttpRequest request, HttpResponse response, @Nullable Target target) {
+        if (request.getHeader("parvi-placement").isEmpty() || response.status().isFailure() || closing) return response;
+        var value = placement.apply(target == null ? "" : target.entity());
+        return value.isEmpty() ? response : (HttpResponse) response.addHeader(new RawHeader(PLACEMENT, value));
     }
 
     HttpResponse apply(HttpRequest request, HttpResponse response) {

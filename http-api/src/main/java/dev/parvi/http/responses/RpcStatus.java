@@ -27,6 +27,11 @@ public record RpcStatus(Status status) {
 
     private static final int DETAILS_BYTES_MAX = 2_000;
 
+    public static final RpcStatus DEADLINE_EXCEEDED = new RpcStatus(Status.newBuilder()
+            .setCode(Code.DEADLINE_EXCEEDED_VALUE)
+            .setMessage("the deadline of the stream has passed")
+            .build());
+
     public static RpcStatus of(HttpProblem problem) {
         var info = ErrorInfo.newBuilder()
                 .setDomain("parvi")

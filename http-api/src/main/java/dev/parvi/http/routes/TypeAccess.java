@@ -40,6 +40,19 @@ public final class TypeAccess {
                 own, "the rpc " + location(rpc), ofEntity(rpc.getInputType(), method.isQuery()), elementsMax);
     }
 
+    /** Returns the rpcs for which neither they nor their service have a rule. */
+    public static List<String> withoutRule(EntityType<?, ?> type) {
+        if (!type.service()
+                .getOptions()
+                .getExtension(OptionsProto.access)
+                .getRpcs()
+                .isEmpty()) return List.of();
+        return type.service().getMethods().stream()
+                .filter(rpc -> rpc.getOptions().getExtension(OptionsProto.allow).isEmpty())
+                .map(rpc -> type.name() + "." + rpc.getName())
+                .toList();
+    }
+
     /** The rule of a command cannot read the state, which may change before the command is decided. */
     private AccessRule.Scope ofEntity(@Nullable Descriptor request, boolean withState) {
         return new AccessRule.Scope(

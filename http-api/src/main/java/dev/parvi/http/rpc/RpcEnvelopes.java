@@ -29,10 +29,10 @@ public final class RpcEnvelopes {
         return envelope.nonEmpty() && (envelope.head() & 1) != 0;
     }
 
-    /** Throws an {@link IllegalArgumentException} unless the bytes are exactly one message. */
+    /** Throws an {@link IllegalArgumentException} unless the bytes are exactly one message, which may be compressed. */
     public static ByteString unwrap(ByteString envelope) {
         if (envelope.length() < HEAD_BYTES
-                || envelope.head() != MESSAGE
+                || (envelope.head() & ~1) != MESSAGE
                 || envelope.asByteBuffer().getInt(1) != envelope.length() - HEAD_BYTES)
             throw new IllegalArgumentException("the body must be exactly one message, after a zero and its length");
         return envelope.drop(HEAD_BYTES);

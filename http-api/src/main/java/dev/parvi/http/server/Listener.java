@@ -4,6 +4,7 @@ import dev.parvi.http.admission.Client;
 import dev.parvi.http.admission.Counters;
 import dev.parvi.http.tls.TlsSettings;
 import dev.parvi.tasks.BackgroundTask;
+import dev.parvi.tasks.BusyTimer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.http.scaladsl.Http;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
@@ -57,7 +57,7 @@ public final class Listener {
     private final Counters counters = new Counters();
     private final ActorSystem system;
     private final SocketServer sockets;
-    private final Cancellable sweeper;
+    private final BusyTimer sweeper;
 
     private Listener(
             ActorSystem system,
@@ -78,13 +78,11 @@ public final class Listener {
                 .asJava();
         this.transport = transport(tls, isHttp2);
         this.materializer = SystemMaterializer.get(system).materializer();
+        this.sweeper = new BusyTimer(
+                sweep -> system.scheduler().scheduleOnce(SWEEP, sweep, system.dispatcher()),
+                () -> connections.size() > 0,
+                BackgroundTask.guarded("connection-limits", () -> connections.sweep(System.nanoTime())));
         this.sockets = SocketServer.bind(system, address, http.backlog(), this::accept);
-        this.sweeper = system.scheduler()
-                .scheduleWithFixedDelay(
-                        SWEEP,
-                        SWEEP,
-                        BackgroundTask.guarded("connection-limits", () -> connections.sweep(System.nanoTime())),
-                        system.dispatcher());
     }
 
     /** Binds the port, or a free one if it is 0. Throws the error of the operating system if the port is not available. */
@@ -139,14 +137,12 @@ public final class Listener {
     public CompletableFuture<Void> terminate(Duration limit) {
         var gone = connections.endIdle(System.nanoTime());
         var last = system.scheduler().scheduleOnce(limit, connections::cutAll, system.dispatcher());
-        return gone.whenComplete((nothing, failure) -> {
-            last.cancel();
-            sweeper.cancel();
-        });
+        return gone.whenComplete((nothing, failure) -> last.cancel());
     }
 
     private void accept(SocketFlow socket) {
         var connection = connections.enter(socket.source(), System.nanoTime());
+        sweeper.onBusy();
         if (connection == null) socket.close();
         else system.dispatcher().execute(() -> run(connection, socket));
     }

@@ -89,6 +89,15 @@ public interface EntityHistory {
         return Optional.empty();
     }
 
+    /**
+     * Returns the value of the header {@code Parvi-Placement}, or an empty string.
+     *
+     * @param entity the id with the type; empty to name only this node
+     */
+    default String placement(String entity) {
+        return "";
+    }
+
     /** An outcome that may lack commands that were acknowledged before the query began, if it says so. */
     record Available(CommandOutcome outcome, boolean mayBeOutdated) {}
 

@@ -160,7 +160,16 @@ public final class EventStreams {
 
     /** Makes frames one of the streams of this node, which stays open until that ends them. */
     public Source<ByteString, NotUsed> untilEnd(Source<ByteString, NotUsed> frames) {
-        return stream(() -> new Opened(frames.concat(Source.<ByteString>never()).via(ending.flow()), () -> {}));
+        return stream(() -> endless(frames));
+    }
+
+    /** Like {@link #untilEnd(Source)}, for other messages than server-sent events. */
+    public Source<ByteString, NotUsed> untilEnd(Source<ByteString, NotUsed> messages, ByteString heartbeat) {
+        return counted(() -> endless(messages)).keepAlive(settings.heartbeat(), () -> heartbeat);
+    }
+
+    private Opened endless(Source<ByteString, NotUsed> frames) {
+        return new Opened(frames.concat(Source.<ByteString>never()).via(ending.flow()), () -> {});
     }
 
     /** Returns false for a part of a stream that has no event. */
@@ -177,22 +186,26 @@ public final class EventStreams {
         }
     }
 
+    private Source<ByteString, NotUsed> counted(Opening opening) {
+        return Source.lazySource(() -> {
+                    open.incrementAndGet();
+                    var opened = opening.open();
+                    return opened.frames.watchTermination((nothing, done) -> {
+                        done.whenCompleteAsync(
+                                (end, failure) -> {
+                                    open.decrementAndGet();
+                                    opened.onEnd.run();
+                                },
+                                Runnable::run);
+                        return nothing;
+                    });
+                })
+                .mapMaterializedValue(any -> NotUsed.getInstance());
+    }
+
     private Source<ByteString, NotUsed> stream(Opening opening) {
-        var body = Source.lazySource(() -> {
-            open.incrementAndGet();
-            var opened = opening.open();
-            return opened.frames.watchTermination((nothing, done) -> {
-                done.whenCompleteAsync(
-                        (end, failure) -> {
-                            open.decrementAndGet();
-                            opened.onEnd.run();
-                        },
-                        Runnable::run);
-                return nothing;
-            });
-        });
         return Source.single(EventText.retry(RETRY.toMillis()))
-                .concatLazy(body)
+                .concatLazy(counted(opening))
                 .concatLazy(Source.single(EventText.retry(RETRY_ELSEWHERE.toMillis())))
                 .keepAlive(settings.heartbeat(), EventText::heartbeat);
     }

@@ -38,7 +38,8 @@ class AdmissionTest {
                         0,
                         160,
                         NO_PROXIES),
-                Runnable::run);
+                Runnable::run,
+                sweep -> {});
     }
 
     private void enter(Admission admission, String name, Duration maxWait) {
@@ -154,7 +155,8 @@ class AdmissionTest {
         var admission = new Admission(
                 new AdmissionSettings(
                         8, 8, 1_000, Duration.ofMillis(500), Duration.ofSeconds(1), 100_000, 0, 0, 0, 160, NO_PROXIES),
-                threads);
+                threads,
+                sweep -> {});
         var inside = new AtomicInteger();
         var most = new AtomicInteger();
         var settled = new CountDownLatch(8 * 5_000);

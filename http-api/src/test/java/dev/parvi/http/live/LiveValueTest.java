@@ -44,7 +44,8 @@ final class LiveValueTest {
         var watches = new Watches(historyWithoutAnswers(), Runnable::run);
         var watch = watches.enter(CAR, "a");
         var subject = new LiveValue.Subject("/a", CAR, "a", shared -> shared.shared("key", this::beginRead));
-        var frames = LiveValue.frames(watches, subject)
+        var frames = LiveValue.updates(watches, subject)
+                .map(LiveValue.Update::toFrame)
                 .take(2)
                 .map(ByteString::utf8String)
                 .runWith(Sink.seq(), system);

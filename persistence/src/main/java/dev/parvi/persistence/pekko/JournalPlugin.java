@@ -1,15 +1,19 @@
 package dev.parvi.persistence.pekko;
 
+import dev.parvi.core.store.OutgoingEvent;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.metrics.StoreMetrics;
+import dev.parvi.persistence.EventLog;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendLimits;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.PersistenceSettings;
+import dev.parvi.persistence.StoredEvents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,6 +151,7 @@ class JournalPlugin extends AsyncWriteJournal {
      * @param result null after a failure
      */
     private static void count(Part part, @Nullable AppendResult result, long nanos) {
+        if (EntityName.isProbe(part.entity())) return;
         if (result == null) {
             StoreMetrics.onFailed(nanos);
             return;
@@ -165,7 +170,10 @@ class JournalPlugin extends AsyncWriteJournal {
     private CompletableFuture<AppendResult> append(Part part) {
         if (!part.fits(limits)) return CompletableFuture.failedFuture(part.tooLarge(limits));
         try {
-            return store.append(part.toAppend());
+            var append = part.toAppend();
+            return EntityName.isProbe(append.entity())
+                    ? CompletableFuture.completedFuture(new EventLog.Appended(append.lastRevision()))
+                    : store.append(append);
         } catch (RuntimeException failure) {
             return CompletableFuture.failedFuture(failure);
         }
@@ -258,6 +266,7 @@ class JournalPlugin extends AsyncWriteJournal {
     private static final class Part {
         private final List<PersistentEnvelope> messages = new ArrayList<>(1);
         private final List<Record> records = new ArrayList<>(2);
+        private final List<Append> companions = new ArrayList<>(0);
         private @Nullable PersistentRepr first;
         private long sizeBytes;
 
@@ -289,8 +298,13 @@ class JournalPlugin extends AsyncWriteJournal {
             messages.add(message);
             if (more.isEmpty()) return;
             records.addAll(more);
-            if (first == null && message instanceof AtomicWrite write) {
-                first = events(write).get(0);
+            var events = events((AtomicWrite) message);
+            var last = events.get(events.size() - 1);
+            if (last.payload() instanceof OutgoingEvent outgoing)
+                for (var companion : outgoing.companions())
+                    companions.add(StoredEvents.toAppend(companion, last.writerUuid(), List.of()));
+            if (first == null) {
+                first = events.get(0);
                 sizeBytes = toAppend().sizeBytes();
             } else {
                 sizeBytes += weight(more);
@@ -312,15 +326,13 @@ class JournalPlugin extends AsyncWriteJournal {
 
         Append toAppend() {
             var event = firstEvent();
-            return new Append(event.persistenceId(), event.sequenceNr() - 1, event.writerUuid(), records);
+            return new Append(event.persistenceId(), event.sequenceNr() - 1, event.writerUuid(), records, companions);
         }
 
         /** Returns the exception for an append that was fenced, if it was. */
         Optional<Throwable> lostFence(AppendResult result) {
             return result.fold(
-                    appended -> Optional.empty(),
-                    fenced -> Optional.of(new NotServing("fence lost: " + entity() + " expected revision "
-                            + toAppend().expectedRevision() + " and found " + fenced.headRevision())));
+                    appended -> Optional.empty(), fenced -> Optional.of(new NotServing(fenced.describe(toAppend()))));
         }
 
         private PersistentRepr firstEvent() {

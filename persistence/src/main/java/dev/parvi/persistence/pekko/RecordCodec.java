@@ -1,7 +1,7 @@
 package dev.parvi.persistence.pekko;
 
 import com.google.protobuf.UnsafeByteOperations;
-import dev.parvi.core.lists.ListedEvent;
+import dev.parvi.core.store.OutgoingEvent;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore.Record;
@@ -38,7 +38,7 @@ public final class RecordCodec {
     /** Adds the idempotency key of the outcome that the event contains, if the caller chose one. */
     public Record encode(PersistentRepr event) {
         var key = "";
-        var payload = event.payload() instanceof ListedEvent listed ? listed.event() : event.payload();
+        var payload = event.payload() instanceof OutgoingEvent outgoing ? outgoing.event() : event.payload();
         var record = JournalRecord.newBuilder().setManifest(event.manifest()).setTimestamp(event.timestamp());
         if (payload instanceof EventRecord own) {
             record.setEvent(own);
@@ -48,7 +48,7 @@ public final class RecordCodec {
         }
         if (event.metadata().isDefined())
             record.setMetadata(encodeForeign(event.metadata().get()));
-        var entries = event.payload() instanceof ListedEvent listed ? listed.entries() : null;
+        var entries = event.payload() instanceof OutgoingEvent outgoing ? outgoing.entries() : null;
         return new Record(record.build().toByteString(), key, entries);
     }
 

@@ -50,6 +50,7 @@ public abstract class SqlReads {
     private final PreparedStatement findTimers;
     private final PreparedStatement findTimersAfter;
     private final PreparedStatement findEntries;
+    private final PreparedStatement countKeys;
     private final PreparedStatement findListed;
     private final PreparedStatement findListedBackwards;
 
@@ -77,6 +78,8 @@ public abstract class SqlReads {
                 "SELECT list, key FROM list_entry WHERE entity = (SELECT number FROM entity WHERE id = ?)");
         findKeys = connection.prepareStatement(
                 "SELECT key, entity FROM list_entry WHERE list = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?");
+        countKeys = connection.prepareStatement(
+                "SELECT count(*) FROM (SELECT 1 FROM list_entry WHERE list = ? AND key >= ? AND key < ? ORDER BY key LIMIT ?) AS found");
         var listed = "SELECT key, number, id, " + dialect.head + ", deleted FROM list_entry CROSS JOIN entity"
                 + " WHERE list = ? AND number = entity AND ";
         findListed =
@@ -248,19 +251,48 @@ public abstract class SqlReads {
             var totals = IndexTotals.ofOneMoment(plan);
             var left = max;
             for (var range : plan.list().ranges()) {
-                findKeys.setLong(1, index);
-                findKeys.setBytes(2, range.from().toByteArray());
-                findKeys.setBytes(3, range.to().toByteArray());
-                findKeys.setLong(4, left + 1L);
-                try (var rows = findKeys.executeQuery()) {
-                    while (rows.next()) {
-                        if (left-- == 0) return Optional.empty();
-                        totals.add(rows.getLong(2), bytes(rows, 1));
-                    }
-                }
+                left -= add(index, plan, range, left + 1, totals);
+                if (left < 0) return Optional.empty();
             }
             return Optional.of(totals);
         });
+    }
+
+    /** Adds up to {@code max} entries, and returns their number. The database counts those that are alike. */
+    private int add(long index, TotalsPlan plan, ListRange range, int max, IndexTotals totals) throws SQLException {
+        var added = 0;
+        for (var from = range.from(); added < max; ) {
+            ByteString key;
+            long entity;
+            try (var first = query(findKeys, index, from, range.to(), 1)) {
+                if (!first.next()) break;
+                key = bytes(first, 1);
+                entity = first.getLong(2);
+            }
+            var end = plan.endOfEqualKeys(range, key);
+            if (end == null) {
+                try (var rows = query(findKeys, index, key, range.to(), max - added)) {
+                    for (; rows.next(); added++) totals.add(rows.getLong(2), bytes(rows, 1));
+                }
+                break;
+            }
+            try (var counted = query(countKeys, index, key, end, max - added)) {
+                var count = counted.next() ? counted.getInt(1) : 0;
+                totals.add(entity, key, count);
+                added += count;
+            }
+            from = end;
+        }
+        return added;
+    }
+
+    private static ResultSet query(PreparedStatement keys, long index, ByteString from, ByteString to, int max)
+            throws SQLException {
+        keys.setLong(1, index);
+        keys.setBytes(2, from.toByteArray());
+        keys.setBytes(3, to.toByteArray());
+        keys.setInt(4, max);
+        return keys.executeQuery();
     }
 
     private static List<Timer> timers(PreparedStatement query) throws SQLException {

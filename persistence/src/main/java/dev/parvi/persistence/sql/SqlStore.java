@@ -3,6 +3,7 @@ package dev.parvi.persistence.sql;
 import dev.parvi.core.lists.IndexTotals;
 import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.lists.ListRange;
+import dev.parvi.core.lists.LongTotals;
 import dev.parvi.core.lists.TotalsPlan;
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.KeySpelling;
@@ -29,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 public abstract class SqlStore<R extends SqlReads> implements EventStore {
     private static final long SMALL_TASK_BYTES = 256;
 
-    /** For the writers, which use it at the start of each transaction. */
-    private final SqlTotals totals = new SqlTotals();
+    private final LongTotals totals = new LongTotals();
 
+    /** For the writers, which use it at the start of each transaction. */
     protected final RosterCheck roster = new RosterCheck();
 
     protected final StoreCounters counters = new StoreCounters();
@@ -61,6 +62,11 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
     @Override
     public final CompletableFuture<AppendResult> append(Append append) {
         return submit(new AppendTask(append, List.of()));
+    }
+
+    @Override
+    public final boolean appendsTogether() {
+        return true;
     }
 
     @Override
@@ -184,6 +190,7 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
         private final Append append;
         private final List<TimerStore.Change> timers;
         private final long[] keyHashes;
+        private final List<long[]> keyHashesOfCompanions;
 
         AppendTask(Append append, List<TimerStore.Change> timers) {
             super(
@@ -195,10 +202,28 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
             this.timers = timers;
             // Computed here, to keep work off the writers' threads.
             this.keyHashes = keyHashes(append.records());
+            this.keyHashesOfCompanions = companions().isEmpty()
+                    ? List.of()
+                    : companions().stream()
+                            .map(each -> keyHashes(each.records()))
+                            .toList();
         }
 
         @Override
+        public List<Append> companions() {
+            return append.companions();
+        }
+
+        /** If the entity has another head, its own events show whether an earlier attempt has stored everything. */
+        @Override
         AppendResult write(SqlTables tables) throws SQLException {
+            if (!companions().isEmpty() && tables.head(append.entity()) == append.expectedRevision()) {
+                for (var companion : companions())
+                    if (tables.head(companion.entity()) != companion.expectedRevision())
+                        return new Fenced(append.expectedRevision());
+                for (var n = 0; n < companions().size(); n++)
+                    tables.append(companions().get(n), keyHashesOfCompanions.get(n));
+            }
             var written = tables.append(append, keyHashes);
             if (!timers.isEmpty() && written instanceof Appended)
                 tables.changeTimers(append.entity(), (table, owner) -> table.change(owner, timers));
@@ -207,6 +232,8 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
 
         @Override
         public boolean addTo(EventStatement statement) {
+            for (var n = 0; n < companions().size(); n++)
+                if (statement.add(companions().get(n), keyHashesOfCompanions.get(n)) == null) return false;
             result = timers.isEmpty() ? statement.add(append, keyHashes) : null;
             return result != null;
         }
@@ -241,7 +268,7 @@ public abstract class SqlStore<R extends SqlReads> implements EventStore {
 
         @Override
         public CompletableFuture<IndexTotals> totals(long index, TotalsPlan plan) {
-            return totals.read(readers(), index, plan);
+            return totals.read(index, plan, max -> readers().read(reads -> reads.totals(index, plan, max)));
         }
     }
 

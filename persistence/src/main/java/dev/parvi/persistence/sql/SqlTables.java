@@ -10,7 +10,12 @@ import java.util.Set;
 
 /** The changes that a {@link WriteTask} can make, inside a transaction of a writer. */
 public interface SqlTables {
+    /** Returns the head of an entity of the transaction. */
+    long head(String entity) throws SQLException;
+
     /**
+     * Ignores the companions.
+     *
      * @param keyHashes the hashes of the records' keys, in the same order
      */
     AppendResult append(Append append, long[] keyHashes) throws SQLException;

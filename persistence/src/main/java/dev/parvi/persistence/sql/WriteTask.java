@@ -4,6 +4,7 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,11 @@ public abstract class WriteTask<T> {
     /** Returns whether the task creates the entity's row if it does not exist. */
     public final boolean addsEntity() {
         return addsEntity;
+    }
+
+    /** Returns the appends to other logs that are a part of this write. */
+    public List<Append> companions() {
+        return List.of();
     }
 
     /** Adds the write to a statement that stores only events, instead of {@link #run}. Returns false if that is not possible. */

@@ -128,8 +128,8 @@ record KafkaSettings(
                         + ".class is missing, or " + PROVIDERS + " has replaced it: set only the class");
     }
 
-    private static Out out(ItemSettings item) {
-        item.refuseUnknown(Set.of("entity", "topic", "format", "name", "source", "old-events", "exactly-once"));
+    private static Out out(ItemSettings given) {
+        var item = given.withKeys(Set.of("entity", "topic", "format", "name", "source", "old-events", "exactly-once"));
         var entity = item.text("entity");
         var topic = item.text("topic");
         return new Out(
@@ -143,9 +143,9 @@ record KafkaSettings(
                 item.isOn("exactly-once", false));
     }
 
-    private static In in(ItemSettings item) {
-        var isOwn = item.has("handler");
-        item.refuseUnknown(
+    private static In in(ItemSettings given) {
+        var isOwn = given.has("handler");
+        var item = given.withKeys(
                 isOwn
                         ? Set.of("topic", "handler", "dead-letters")
                         : Set.of("topic", "entity", "method", "id", "format", "dead-letters"));

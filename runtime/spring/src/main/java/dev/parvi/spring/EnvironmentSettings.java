@@ -9,10 +9,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -38,6 +41,15 @@ import org.springframework.util.PlaceholderResolutionException;
 final class EnvironmentSettings {
     private static final ConfigurationPropertyName PARVI = ConfigurationPropertyName.of("parvi");
     private static final ConfigurationPropertyName PEKKO = ConfigurationPropertyName.of("pekko");
+    private static final ConfigurationPropertyName JWT =
+            ConfigurationPropertyName.of("spring.security.oauth2.resourceserver.jwt");
+    private static final String SECURITY = "parvi.security.";
+    private static final List<String> OWN_SIGN_IN = List.of(
+            SECURITY + "issuer",
+            SECURITY + "tokens",
+            "parvi.http.principal-header",
+            "parvi.http.tls.client-certificates",
+            "parvi.node.management.tls.client-certificates");
     private static final Bindable<Map<String, String>> MAP = Bindable.mapOf(String.class, String.class);
     private static final Bindable<List<Map<String, String>>> MAPS =
             Bindable.of(ResolvableType.forClassWithGenerics(List.class, MAP.getType()));
@@ -53,6 +65,28 @@ final class EnvironmentSettings {
         var reference = ConfigFactory.parseResources("reference.conf").withOnlyPath("parvi");
         readKnown("parvi", reference.resolve().getObject("parvi").unwrapped());
         readOthers();
+        readSignIn();
+    }
+
+    /** A port that needs sign-in and has no way of its own accepts the tokens of Spring Security's resource server. */
+    private void readSignIn() {
+        var issuer = text(JWT.append("issuer-uri"));
+        var hasOwnWay = OWN_SIGN_IN.stream()
+                .anyMatch(key -> !Set.of("", "off")
+                        .contains(settings.getOrDefault(key, "").toString()));
+        var isNeeded =
+                Stream.of("clients", "operators").anyMatch(port -> "signed-in".equals(settings.get(SECURITY + port)));
+        if (issuer == null || hasOwnWay || !isNeeded) return;
+        settings.put(SECURITY + "issuer", issuer);
+        BiConsumer<String, @Nullable Object> take = (key, value) -> {
+            if (value != null) settings.putIfAbsent(SECURITY + key, value);
+        };
+        take.accept("audience", list(JWT.append("audiences")));
+        take.accept("algorithms", list(JWT.append("jws-algorithms")));
+        take.accept("keys", text(JWT.append("jwk-set-uri")));
+        take.accept("id-claim", text(JWT.append("principal-claim-name")));
+        var roles = text(JWT.append("authorities-claim-name"));
+        take.accept("role-claims", roles == null ? List.of("scope", "scp") : List.of(roles));
     }
 
     /** Refuses a placeholder without a value. Spring would keep it as text, which is a valid name for a folder, a cluster or a topic. */

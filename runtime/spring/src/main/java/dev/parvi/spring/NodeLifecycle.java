@@ -9,6 +9,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.node.Health;
 import dev.parvi.node.NodeException;
 import dev.parvi.node.ParviNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -136,6 +137,14 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
                 if (!starting.isDone()) return starting.thenCompose(ended -> askAndWait(command, condition));
                 return node().map(started -> started.client().askAndWait(command, condition))
                         .orElseGet(() -> ask(command));
+            }
+
+            @Override
+            public CompletableFuture<ListQuery.Sums> totals(
+                    ListQuery.Request request, String groupBy, List<String> sums) {
+                if (!starting.isDone()) return starting.thenCompose(ended -> totals(request, groupBy, sums));
+                return node().map(started -> started.client().totals(request, groupBy, sums))
+                        .orElseGet(() -> CompletableFuture.failedFuture(new NotServing(STARTING.reason())));
             }
 
             @Override

@@ -123,6 +123,25 @@ final class EnvironmentSettingsTest {
                         "pekko.cluster.gossip-interval");
     }
 
+    @Test
+    void a_port_with_sign_in_takes_the_issuer_of_spring_security_unless_it_has_a_way_of_its_own() {
+        yaml("""
+                spring.security.oauth2.resourceserver.jwt:
+                  issuer-uri: https://id.example.org
+                  audiences: shop
+                """);
+        assertThat(settings()).isEmpty();
+
+        yaml("parvi.security: {clients: signed-in, role-claims: [groups]}");
+        assertThat(settings())
+                .containsEntry("parvi.security.issuer", "https://id.example.org")
+                .containsEntry("parvi.security.audience", List.of("shop"))
+                .containsEntry("parvi.security.role-claims", List.of("groups"));
+
+        yaml("parvi.security.tokens: file");
+        assertThat(settings()).doesNotContainKey("parvi.security.issuer");
+    }
+
     private void yaml(String text) {
         try {
             new YamlPropertySourceLoader()

@@ -39,8 +39,8 @@ public final class NodeBackup implements AutoCloseable {
     private static final Duration CHOICE_PAUSE = Duration.ofMillis(500);
     private static final Duration FAILURE_PAUSE = Duration.ofSeconds(5);
 
-    /** Shorter than the phase of the shutdown that waits for it. */
-    private static final Duration LAST_CUT_MAX = Duration.ofSeconds(4);
+    /** Enough for the current cut and another one on Cassandra, and shorter than the phase of the shutdown that waits for it. */
+    private static final Duration LAST_CUT_MAX = Duration.ofSeconds(18);
 
     private final BackupPlace place;
     private final BackupSettings settings;
@@ -141,6 +141,10 @@ public final class NodeBackup implements AutoCloseable {
         return place.toString();
     }
 
+    public BackupPlace place() {
+        return place;
+    }
+
     public boolean isWrittenHere() {
         return chosenAt != null;
     }
@@ -160,11 +164,16 @@ public final class NodeBackup implements AutoCloseable {
         age().ifPresentOrElse(metrics::showAge, metrics::hideAge);
     }
 
-    /** Ends after one more cut. Completes when that is written, or after a few seconds. */
+    /** Ends after one more cut. Completes when that is written, or at the time limit. */
     public CompletableFuture<Void> finish() {
         finishing.countDown();
         if (thread == null) return CompletableFuture.completedFuture(null);
-        return ended.copy().completeOnTimeout(null, LAST_CUT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        return ended.copy()
+                .orTimeout(LAST_CUT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(late -> {
+                    LOG.warn("The backup in {} lacks the last commands until a node continues it", place);
+                    return null;
+                });
     }
 
     @Override

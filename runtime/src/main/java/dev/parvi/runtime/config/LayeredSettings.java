@@ -231,6 +231,8 @@ public final class LayeredSettings {
                                         .orElse(""));
         var warnings = new ArrayList<>(given.warnings());
         warnings.addAll(readings());
+        // Consumers that do not run are not created, so the keys that they would read are unknown.
+        if (!NodeSettings.runsConsumers(effective())) unread.clear();
         unread.forEach((origin, keys) -> warnings.add("Neither Parvi nor a constructor of your code reads these keys ("
                 + origin + "): " + String.join(", ", keys) + "."));
         return warnings;

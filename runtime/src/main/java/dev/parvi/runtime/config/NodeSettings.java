@@ -128,6 +128,15 @@ public record NodeSettings(
         }
     }
 
+    /** Returns the time limit of the warm-up, which is zero if there is none. */
+    public static Duration warmUp(Config config) {
+        return reading(() -> {
+            var limit = config.getDuration(AT + "warm-up");
+            require(!limit.isNegative(), "warm-up", "must not be negative");
+            return limit;
+        });
+    }
+
     /** Reads this setting alone, for commands that start no node. */
     public static List<String> removedConsumers(Config config) {
         return reading(() -> config.getStringList(AT + "removed-consumers"));

@@ -33,7 +33,7 @@ public final class OpenPortSettings {
         return "reference.conf".equals(config.getValue(key).origin().resource());
     }
 
-    private static boolean isLoopback(String host) {
+    public static boolean isLoopback(String host) {
         var address = new InetSocketAddress(host, 0).getAddress();
         return address != null && address.isLoopbackAddress();
     }

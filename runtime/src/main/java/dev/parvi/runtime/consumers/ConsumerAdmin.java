@@ -45,6 +45,7 @@ public final class ConsumerAdmin {
 
     private final List<EventConsumer<?>> consumers;
     private final List<String> purged;
+    private final EventStore events;
     private final DeliveryStore store;
     private final Positions positions;
     private final ShownRevisions revisions;
@@ -53,11 +54,17 @@ public final class ConsumerAdmin {
 
     /** @param purged the types whose purges operators see beside the consumers */
     public ConsumerAdmin(List<EventConsumer<?>> consumers, List<String> purged, EventStore store) {
+        this.events = store;
         this.purged = purged;
         this.consumers = consumers;
         this.store = new StoreAdapter(store);
         this.positions = new Positions(this.store);
         this.revisions = new ShownRevisions(store);
+    }
+
+    /** See {@link EventStore#changeMark}. */
+    String changeMark() {
+        return events.changeMark().join();
     }
 
     /** Returns the names of the consumers. */

@@ -24,6 +24,7 @@ public final class ConsumerLag {
     private final Cluster cluster;
     private final ConsumerAdmin consumers;
     private final ProcessAdmin processes;
+    private String markWithoutLag = "";
 
     private ConsumerLag(Cluster cluster, ConsumerAdmin consumers, ProcessAdmin processes) {
         this.processes = processes;
@@ -40,10 +41,15 @@ public final class ConsumerLag {
 
     private void update(LongSupplier clockMillis) {
         var isOldest = isOldest();
+        var mark = isOldest ? consumers.changeMark() : "";
+        var isKnown = !mark.isEmpty() && mark.equals(markWithoutLag);
+        var hasLag = false;
         for (var name : consumers.names()) {
             if (!isOldest) ConsumerMetrics.hideLag(name);
-            else if (!Purger.isName(name)) consumers.view(name).ifPresent(view -> show(view, clockMillis.getAsLong()));
+            else if (!Purger.isName(name) && !isKnown)
+                hasLag |= show(consumers.view(name).orElseThrow(), clockMillis.getAsLong());
         }
+        markWithoutLag = hasLag ? "" : mark;
         for (var type : processes.types())
             if (isOldest && cluster.selfMember().status().equals(MemberStatus.up())) showAge(type, clockMillis);
             else ConsumerMetrics.hideAge(type);
@@ -64,11 +70,13 @@ public final class ConsumerLag {
     }
 
     /** The time must be read after the view, because a later event in it would have a negative lag. */
-    private static void show(ConsumersView view, long nowMillis) {
-        for (var consumer : view.getConsumersList())
-            ConsumerMetrics.showLag(
-                    consumer.getName(),
-                    consumer.hasWaitingSince() ? nowMillis - Timestamps.toMillis(consumer.getWaitingSince()) : 0);
+    /** Returns whether an event waits. */
+    private static boolean show(ConsumersView view, long nowMillis) {
+        var consumer = view.getConsumers(0);
+        ConsumerMetrics.showLag(
+                consumer.getName(),
+                consumer.hasWaitingSince() ? nowMillis - Timestamps.toMillis(consumer.getWaitingSince()) : 0);
+        return consumer.hasWaitingSince();
     }
 
     private boolean isOldest() {

@@ -64,6 +64,7 @@ public final class Consumers {
 
     private final Map<String, Divisions> divisions = new HashMap<>();
     private final Hints hints;
+    private final StoreActivity activity;
     private final PeriodicTask assigning;
     private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
@@ -75,6 +76,10 @@ public final class Consumers {
         shared.consumers().forEach(each -> types.put(each.name(), each.type().name()));
         this.hints = new Hints(
                 system, types, shared.store()::sliceOf, !shared.store().isFeedPrompt(), this::onHint);
+        this.activity = new StoreActivity(
+                EventStoreExtension.of(system).plainStore()::changeMark,
+                WorkerThread::now,
+                () -> running.values().forEach(WorkerThread::wake));
         this.assigning = PeriodicTask.every(ASSIGNED_EVERY, "consumer-assignment", this::assign);
     }
 
@@ -161,6 +166,7 @@ public final class Consumers {
 
     private synchronized void assign() {
         running.values().removeIf(WorkerThread::hasEnded);
+        if (!running.isEmpty()) activity.refresh();
         var self = cluster.selfMember().uniqueAddress().toString();
         var members = new ArrayList<Member>();
         for (var member : cluster.state().getMembers()) if (SERVING.contains(member.status())) members.add(member);
@@ -222,7 +228,8 @@ public final class Consumers {
                 number,
                 known,
                 () -> DELIVERIES_MAX / workersHere.getOrDefault(consumer.name(), 1),
-                () -> onAllNodes.contains(consumer.name()));
+                () -> onAllNodes.contains(consumer.name()),
+                activity);
         ended = CompletableFuture.allOf(ended, CompletableFuture.runAsync(worker, shared.threads()));
         return worker;
     }

@@ -13,6 +13,8 @@ import dev.parvi.metrics.ConsumerMetrics;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.traces.WorkSpan;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,7 @@ final class WorkerLog implements WorkerHost.Observer, AutoCloseable {
     private final BackgroundTask events;
     private final BackgroundTask timers;
     private final BackgroundTask held;
+    private final Map<Part, String> blocked = new ConcurrentHashMap<>();
 
     WorkerLog(String consumer, String slices) {
         this.consumer = consumer;
@@ -40,12 +43,13 @@ final class WorkerLog implements WorkerHost.Observer, AutoCloseable {
 
     @Override
     public void onProgress(Part part) {
+        blocked.remove(part);
         task(part).onSuccess();
     }
 
     @Override
     public void onBlocked(Part part, String sentence) {
-        warn(sentence);
+        if (!sentence.equals(blocked.put(part, sentence))) warn(sentence);
         task(part).onLoggedFailure("it " + sentence);
     }
 

@@ -37,6 +37,7 @@ final class WorkerThread implements WorkerHost, Runnable {
     private final Divisions divisions;
     private final IntSupplier deliveriesMax;
     private final BooleanSupplier getsAllHints;
+    private final StoreActivity activity;
     private final AtomicBoolean isHinted = new AtomicBoolean();
     private final Map<String, Long> hinted = new ConcurrentHashMap<>();
     private final WorkerLog observer;
@@ -61,13 +62,19 @@ final class WorkerThread implements WorkerHost, Runnable {
             ExecutorService threads,
             AbsentConsumers absent) {}
 
+    static Tick now() {
+        return new Tick(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ORIGIN_NANOS));
+    }
+
     WorkerThread(
             Shared shared,
             WorkerKind kind,
             int number,
             Divisions divisions,
             IntSupplier deliveriesMax,
-            BooleanSupplier getsAllHints) {
+            BooleanSupplier getsAllHints,
+            StoreActivity activity) {
+        this.activity = activity;
         this.getsAllHints = getsAllHints;
         this.shared = shared;
         this.number = number;
@@ -95,10 +102,10 @@ final class WorkerThread implements WorkerHost, Runnable {
         try (observer) {
             while (true) {
                 if (isStopped) worker.stop();
-                var uptime = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ORIGIN_NANOS);
-                var next = advance(new Tick(System.currentTimeMillis(), uptime));
+                var now = now();
+                var next = advance(now);
                 if (worker.hasEnded()) return;
-                if (wakeUps.tryAcquire(next - uptime, TimeUnit.MILLISECONDS)) wakeUps.drainPermits();
+                if (wakeUps.tryAcquire(next - now.uptime(), TimeUnit.MILLISECONDS)) wakeUps.drainPermits();
             }
         } catch (InterruptedException nodeEnds) {
             Thread.currentThread().interrupt();
@@ -168,6 +175,16 @@ final class WorkerThread implements WorkerHost, Runnable {
     @Override
     public boolean getsAllHints() {
         return getsAllHints.getAsBoolean();
+    }
+
+    @Override
+    public boolean isQuietSince(long uptime) {
+        return activity.isQuietSince(uptime);
+    }
+
+    @Override
+    public boolean carriesSteps() {
+        return shared.store.appendsTogether();
     }
 
     @Override

@@ -1,8 +1,10 @@
 package dev.parvi.runtime.health;
 
 import dev.parvi.entity.CommandContext;
+import dev.parvi.entity.Effect;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.ReadEffect;
+import dev.parvi.node.v1.CountRequest;
 import dev.parvi.node.v1.LookRequest;
 import dev.parvi.node.v1.Looked;
 import dev.parvi.node.v1.ProbeEntity;
@@ -10,7 +12,7 @@ import dev.parvi.node.v1.ProbeEvent;
 import dev.parvi.node.v1.ProbeState;
 import dev.parvi.node.v1.Seen;
 
-/** The entity for readiness checks. It only responds, and stores no events. */
+/** The entity for readiness checks and the warm-up. The journal discards the events of its command. */
 public final class Probe extends ProbeEntity {
     static final EntityType<ProbeState, ProbeEvent> TYPE = new Probe().type();
 
@@ -20,7 +22,17 @@ public final class Probe extends ProbeEntity {
     }
 
     @Override
+    protected Effect<ProbeState> count(ProbeState state, CountRequest request, CommandContext context) {
+        return persist(ProbeEvent.newBuilder()
+                        .setLooked(Looked.newBuilder().setTimes(request.getTimes()))
+                        .build())
+                .thenReply(after -> after);
+    }
+
+    @Override
     protected ProbeState looked(ProbeState state, Looked event) {
-        return state;
+        return ProbeState.newBuilder()
+                .setCount(state.getCount() + event.getTimes())
+                .build();
     }
 }

@@ -5,6 +5,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.node.v1.LookRequest;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.sharding.ShardedEntities;
+import dev.parvi.tasks.Daemons;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Determines whether this node should receive requests: it is a member, it is not draining, and the shard coordinators and an entity respond. A node that was ready
+ * Determines whether this node should receive requests: it is a member, it is warm, it is not draining, and the shard coordinators and an entity respond. A node that was ready
  * tolerates a failover of other nodes: it remains ready until entities have not responded for the duration of the tolerance.
  */
 public final class Readiness {
@@ -24,7 +25,11 @@ public final class Readiness {
 
     public static final Verdict DRAINING = Verdict.notReady("the node is draining");
 
+    public static final Verdict WARMING_UP = Verdict.notReady("the node is warming up");
+
     private final BooleanSupplier isMember;
+    private final WarmUp work;
+    private volatile boolean isWarm;
     private final ShardedEntities entities;
     private final String probeId;
     private final Duration timeout;
@@ -34,12 +39,29 @@ public final class Readiness {
     private volatile boolean hasAnswered;
     private volatile long answeredNanos;
 
-    public Readiness(BooleanSupplier isMember, ShardedEntities entities, String probeId, NodeSettings settings) {
+    public Readiness(
+            BooleanSupplier isMember, ShardedEntities entities, String probeId, NodeSettings settings, WarmUp work) {
+        this.work = work;
+        this.isWarm = work.limit().isZero();
         this.isMember = isMember;
         this.entities = entities;
         this.probeId = probeId;
         this.timeout = settings.readinessTimeout();
         this.tolerance = settings.readinessTolerance();
+    }
+
+    /** Runs the warm-up, before whose end the node is not ready. */
+    public void warmUp() {
+        if (!isWarm)
+            Daemons.of("parvi-warm-up", () -> {
+                        try {
+                            work.run(() ->
+                                    isDraining || work.system().whenTerminated().isCompleted());
+                        } finally {
+                            isWarm = true;
+                        }
+                    })
+                    .start();
     }
 
     /** Marks the node as not ready from now on. */
@@ -57,7 +79,7 @@ public final class Readiness {
         var verdict = checkNow();
         // A slow check from the start must not overwrite a later one that has succeeded.
         synchronized (this) {
-            if (verdict.isReady() || !isTolerable()) last = verdict;
+            if (verdict.isReady() || !isTolerable() || !isWarm) last = verdict;
         }
         return verdict;
     }
@@ -69,9 +91,8 @@ public final class Readiness {
         if (verdict.isReady()) {
             answeredNanos = System.nanoTime();
             hasAnswered = true;
-            return verdict;
         }
-        return isTolerable() ? Verdict.READY : verdict;
+        return !verdict.isReady() && !isTolerable() ? verdict : isWarm ? Verdict.READY : WARMING_UP;
     }
 
     private boolean isTolerable() {

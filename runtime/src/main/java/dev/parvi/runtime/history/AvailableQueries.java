@@ -11,9 +11,11 @@ import dev.parvi.sharding.ShardedEntities;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,9 +53,28 @@ public final class AvailableQueries {
 
     CompletableFuture<Available> ask(EntityCommand query, long minRevision, EntityClient owner) {
         var kept = entities.inMemory(query).filter(version -> version.shownRevision() >= minRevision);
-        if (kept.isPresent() && !ownership.isCertain())
-            return CompletableFuture.supplyAsync(
-                    () -> new Available(kept.get().answer(query, Instant.now()), true), entities.threads());
+        if (kept.isEmpty()) return current(query, owner);
+        // On Cassandra, the owner of an entity without events needs the store despite its lease.
+        var isEmpty = kept.get().revision() == 0;
+        if (!isEmpty && ownership.isCertain()) return current(query, owner);
+        Supplier<Available> outdated = () -> new Available(kept.get().answer(query, Instant.now()), true);
+        if (isEmpty)
+            return current(query, owner)
+                    .handle((found, failure) -> Optional.ofNullable(found).filter(any -> isAnswer(any.outcome())))
+                    .completeOnTimeout(Optional.empty(), OWNER_MILLIS, TimeUnit.MILLISECONDS)
+                    .thenApplyAsync(found -> found.orElseGet(outdated), entities.threads());
+        // An idle node has no lease either, but the store confirms it at once.
+        return ownership
+                .confirm()
+                .handle((confirmed, failure) -> failure == null)
+                .completeOnTimeout(false, OWNER_MILLIS, TimeUnit.MILLISECONDS)
+                .thenComposeAsync(
+                        isConfirmed ->
+                                isConfirmed ? current(query, owner) : CompletableFuture.completedFuture(outdated.get()),
+                        entities.threads());
+    }
+
+    private CompletableFuture<Available> current(EntityCommand query, EntityClient owner) {
         var result = new CompletableFuture<CommandOutcome>();
         var fromOwner = owner.ask(query);
         var unused = fromOwner

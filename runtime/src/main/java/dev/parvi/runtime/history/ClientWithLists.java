@@ -39,6 +39,12 @@ public record ClientWithLists(EntityClient entities, EventStore store, Supplier<
                         .thenApply(page -> new ListQuery.Page(page.ids(), form.shown(page.next())))));
     }
 
+    @Override
+    public CompletableFuture<ListQuery.Sums> totals(ListQuery.Request request, String groupBy, List<String> sums) {
+        var plan = FieldConditions.of(request).toTotals(sums, groupBy);
+        return NodeHistory.totals(store, request.type(), plan).thenApply(totals -> totals.toSums(sums));
+    }
+
     /** A store may end a page early, but a caller that reads only the first page must get as many entities as it has asked for. */
     private CompletableFuture<ListQuery.Page> fill(
             ListQuery.Request request, ListPlan plan, String cursor, List<String> ids) {

@@ -75,6 +75,11 @@ public final class NodeHistory implements EntityHistory {
     }
 
     @Override
+    public String placement(String entity) {
+        return entities.placement(entity);
+    }
+
+    @Override
     public CompletableFuture<List<PastEvent>> read(EntityType<?, ?> type, String id, long beyond, int max) {
         var entity = prefix(type) + id;
         // An event that is stored during the search may not be beyond the revision.
@@ -238,6 +243,10 @@ public final class NodeHistory implements EntityHistory {
 
     @Override
     public CompletableFuture<IndexTotals> totals(EntityType<?, ?> type, TotalsPlan plan) {
+        return totals(store, type, plan);
+    }
+
+    static CompletableFuture<IndexTotals> totals(EventStore store, EntityType<?, ?> type, TotalsPlan plan) {
         return indexed(store, type, plan.list(), (lists, number) -> lists.totals(number, plan));
     }
 

@@ -70,6 +70,12 @@ public final class StandbyClient implements EntityClient, EntityHistory, AutoClo
         close();
     }
 
+    @Override
+    public String placement(String entity) {
+        var promoted = primary;
+        return promoted == null ? "" : promoted.history.placement(entity);
+    }
+
     /** During a promotion, requests wait for its end as they do for a failover. */
     @Override
     public Optional<NotServing> whyReadOnly() {

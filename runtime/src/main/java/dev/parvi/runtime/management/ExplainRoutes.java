@@ -153,7 +153,7 @@ public final class ExplainRoutes {
         return types.stream().anyMatch(type -> entity.getName().startsWith(EntityName.prefixOf(type)));
     }
 
-    static Answer json(MessageOrBuilder message) {
+    public static Answer json(MessageOrBuilder message) {
         try {
             return Answer.text(200, "application/json", JSON.print(message));
         } catch (InvalidProtocolBufferException impossible) {

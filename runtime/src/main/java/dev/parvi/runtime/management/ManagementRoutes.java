@@ -3,6 +3,7 @@ package dev.parvi.runtime.management;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.metrics.MetricsPage;
+import dev.parvi.protobuf.Risk;
 import dev.parvi.runtime.config.Build;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.NodeSetup;
@@ -12,6 +13,7 @@ import dev.parvi.runtime.health.Readiness;
 import dev.parvi.tasks.BackgroundTask;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
@@ -27,6 +29,7 @@ public final class ManagementRoutes {
     private final ActorSystem system;
     private final Readiness readiness;
     private final Liveness liveness;
+    private final Supplier<List<Risk>> risks;
 
     /** Binds the management port. Requests are answered after the server has been started. */
     public static ManagementServer bind(NodeSettings settings, SignIn signIn) {
@@ -47,7 +50,8 @@ public final class ManagementRoutes {
                 .start();
     }
 
-    public ManagementRoutes(NodeComponents node, Readiness readiness, Liveness liveness) {
+    public ManagementRoutes(NodeComponents node, Readiness readiness, Liveness liveness, Supplier<List<Risk>> risks) {
+        this.risks = risks;
         this.node = node;
         this.system = node.system();
         this.readiness = readiness;
@@ -109,6 +113,7 @@ public final class ManagementRoutes {
             json.writeStringField("cluster", NodeSetup.of(system).founder().cluster());
             writeMembers(json);
             writeFindings(json);
+            writeRisks(json);
             writeFailingTasks(json);
             json.writeArrayFieldStart("types");
             for (var type : node.shownTypes()) json.writeString(type);
@@ -136,6 +141,18 @@ public final class ManagementRoutes {
             json.writeStartObject();
             json.writeStringField("code", finding.getCode());
             json.writeStringField("what", finding.getWhat());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private void writeRisks(JsonGenerator json) throws IOException {
+        json.writeArrayFieldStart("risks");
+        for (var risk : risks.get()) {
+            json.writeStartObject();
+            json.writeStringField("name", risk.getName());
+            json.writeStringField("what", risk.getWhat());
+            json.writeStringField("remedy", risk.getRemedy());
             json.writeEndObject();
         }
         json.writeEndArray();

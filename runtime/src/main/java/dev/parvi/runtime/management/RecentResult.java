@@ -6,14 +6,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Shares one result among all callers within a second. Each query sends requests to every node, and there may be many callers. */
-final class RecentResult<T> {
+public final class RecentResult<T> {
     private static final Duration AGE_MAX = Duration.ofMillis(900);
 
     private final Supplier<CompletableFuture<T>> query;
     private @Nullable CompletableFuture<T> last;
     private long lastNanos;
 
-    RecentResult(Supplier<CompletableFuture<T>> query) {
+    public RecentResult(Supplier<CompletableFuture<T>> query) {
         this.query = query;
     }
 
@@ -22,7 +22,8 @@ final class RecentResult<T> {
         return current().join();
     }
 
-    private synchronized CompletableFuture<T> current() {
+    /** Like {@link #take}, without waiting. */
+    public synchronized CompletableFuture<T> current() {
         var known = last;
         var isOld = System.nanoTime() - lastNanos > AGE_MAX.toNanos();
         if (known == null || (known.isDone() && isOld)) {

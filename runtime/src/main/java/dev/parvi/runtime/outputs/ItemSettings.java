@@ -2,9 +2,11 @@ package dev.parvi.runtime.outputs;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.EntityType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -32,11 +34,32 @@ public record ItemSettings(Config config, String at) {
                         + String.join(", ", types.stream().map(EntityType::name).toList())));
     }
 
-    public void refuseUnknown(Set<String> known) {
-        for (var key : config.root().keySet())
-            if (!known.contains(key))
-                throw new IllegalArgumentException(at + " has no setting \"" + key + "\"; there is "
-                        + String.join(", ", known.stream().sorted().toList()));
+    /** Refuses other keys, and returns the object with these spellings. Variables give keys without hyphens, or with dots in their place. */
+    public ItemSettings withKeys(Set<String> known) {
+        var spelled = ConfigFactory.empty();
+        for (var entry : config.root().entrySet()) {
+            var key = known.stream()
+                    .filter(each -> letters(each).equals(letters(entry.getKey())))
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new IllegalArgumentException(at + " has no setting \"" + entry.getKey() + "\"; there is "
+                                    + String.join(", ", known.stream().sorted().toList())));
+            if (spelled.root().containsKey(key))
+                throw new IllegalArgumentException(at + "." + key + " is set twice, in different spellings");
+            spelled = spelled.withValue(key, entry.getValue());
+        }
+        return new ItemSettings(spelled, at);
+    }
+
+    private static String letters(String key) {
+        return key.replaceAll("[._-]", "").toLowerCase(Locale.ROOT);
+    }
+
+    public int count(String key, int otherwise) {
+        var text = text(key, Integer.toString(otherwise)).strip();
+        if (!text.matches("[1-9]\\d{0,5}"))
+            throw new IllegalArgumentException(at + "." + key + " must be a number from 1 to 999999");
+        return Integer.parseInt(text);
     }
 
     public boolean has(String key) {

@@ -1,9 +1,9 @@
 package dev.parvi.runtime.watch;
 
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -73,17 +73,19 @@ final class DelayDetector extends AbstractActorWithTimers {
 
     private void check() {
         var now = System.nanoTime();
-        var others = Departures.candidates(cluster).stream()
-                .collect(toMap(member -> member.uniqueAddress().longUid(), member -> member));
+        var others = new LinkedHashMap<Long, Member>();
+        Departures.ring(cluster)
+                .forEach(member -> others.put(member.uniqueAddress().longUid(), member));
         var unreachable = cluster.state().getUnreachable().stream()
                 .map(member -> member.uniqueAddress().longUid())
                 .collect(toSet());
         var verdict = evidence.evaluate(others.keySet(), unreachable, now);
         if (!verdict.suspected().isEmpty()) delayResolver();
+        var asked = evidence.toAsk(List.copyOf(others.keySet()), verdict, now);
         others.forEach((node, member) -> {
             if (verdict.lost().contains(node)) remove(member);
-            else send(member, REPLICATOR, new Identify(node + " " + now));
-            if (!verdict.late().isEmpty() && !verdict.late().contains(node))
+            else if (asked.contains(node)) send(member, REPLICATOR, new Identify(node + " " + now));
+            if (verdict.isAlert() && !verdict.late().contains(node))
                 send(member, "/user/" + NAME, report(verdict.late()));
         });
     }
@@ -99,9 +101,9 @@ final class DelayDetector extends AbstractActorWithTimers {
     }
 
     private String report(Set<Long> late) {
-        return late.stream()
+        return Stream.concat(Stream.of(cluster.selfUniqueAddress().longUid()), late.stream())
                 .map(String::valueOf)
-                .collect(joining(" ", cluster.selfUniqueAddress().longUid() + " ", ""));
+                .collect(joining(" "));
     }
 
     private void onReport(String report) {

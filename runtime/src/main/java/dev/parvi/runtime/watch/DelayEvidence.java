@@ -3,7 +3,9 @@ package dev.parvi.runtime.watch;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -22,10 +24,14 @@ final class DelayEvidence<N> {
     /** A node that has just joined still loads its classes. It would be just as slow after a restart, so only its silence counts meanwhile. */
     static final Duration WARM_UP = Duration.ofSeconds(30);
 
+    /** The number of nodes that each node asks while all answer in time. */
+    private static final int NEIGHBOURS = 3;
+
     private final long pauseNanos;
     private final long toleranceNanos;
     private final Map<N, Peer> peers = new HashMap<>();
     private long evaluated;
+    private long alertNanos;
 
     /** @param tolerance how long a node may be late */
     DelayEvidence(Duration acceptablePause, Duration tolerance) {
@@ -37,6 +43,7 @@ final class DelayEvidence<N> {
         var peer = peers.get(node);
         if (peer == null || requested - peer.requested < 0) return;
         peer.requested = requested;
+        peer.isAssumed = false;
         peer.wasSlow = now - requested > pauseNanos;
     }
 
@@ -44,8 +51,24 @@ final class DelayEvidence<N> {
     synchronized void onReport(N observer, Set<N> late, long now) {
         var peer = peers.get(observer);
         if (peer == null) return;
+        alertNanos = pauseNanos;
         peer.report = late;
         peer.reported = now;
+    }
+
+    /**
+     * Returns the nodes to ask in this round: the next few, or all while any node reports a missing answer. Call it after {@link #evaluate}.
+     *
+     * @param others all nodes except this one, in the order of a ring that begins after it
+     */
+    synchronized List<N> toAsk(List<N> others, Verdict<N> verdict, long now) {
+        if (verdict.isAlert) alertNanos = pauseNanos;
+        var count = alertNanos > 0 ? others.size() : Math.min(others.size(), NEIGHBOURS);
+        alertNanos -= ROUND.toNanos();
+        // A neighbour raises the alert after two rounds without an answer, and these count here too.
+        for (var node : others.subList(count, others.size()))
+            Objects.requireNonNull(peers.get(node)).assumeAnswered(now - 2 * ROUND.toNanos());
+        return others.subList(0, count);
     }
 
     /** Returns a number that changes with each new answer of the node. */
@@ -61,7 +84,8 @@ final class DelayEvidence<N> {
     synchronized Verdict<N> evaluate(Set<N> others, Set<N> unreachable, long now) {
         peers.keySet().retainAll(others);
         others.forEach(node -> peers.computeIfAbsent(node, added -> new Peer(now)));
-        var verdict = new Verdict<N>(new HashSet<>(), new HashSet<>(), new HashSet<>());
+        var isAlert = !unreachable.isEmpty() || peers.values().stream().anyMatch(peer -> peer.isOverdue(now));
+        var verdict = new Verdict<N>(new HashSet<>(), new HashSet<>(), new HashSet<>(), isAlert);
         peers.forEach((node, peer) -> {
             if (!peer.isLate(now)) {
                 peer.lateNanos = 0;
@@ -88,8 +112,9 @@ final class DelayEvidence<N> {
      * @param late the nodes that are late for this one
      * @param suspected those that are late for a majority
      * @param lost those that have been so for too long
+     * @param isAlert whether an answer is missing, so that all nodes should ask all others
      */
-    record Verdict<N>(Set<N> late, Set<N> suspected, Set<N> lost) {}
+    record Verdict<N>(Set<N> late, Set<N> suspected, Set<N> lost, boolean isAlert) {}
 
     private final class Peer {
         private final long joined;
@@ -98,6 +123,7 @@ final class DelayEvidence<N> {
         private long requested;
 
         private boolean wasSlow;
+        private boolean isAssumed;
         private long lateNanos;
         private Set<N> report = Set.of();
         private long reported;
@@ -110,6 +136,16 @@ final class DelayEvidence<N> {
         /** The first request without an answer is a round younger than the last one with an answer, and rounds may start late. */
         boolean isLate(long now) {
             return wasSlow || now - requested > pauseNanos + 2 * ROUND.toNanos();
+        }
+
+        void assumeAnswered(long time) {
+            requested = time;
+            wasSlow = false;
+            isAssumed = true;
+        }
+
+        boolean isOverdue(long now) {
+            return isLate(now) || !isAssumed && now - requested > ROUND.toNanos() * 5 / 2;
         }
 
         boolean confirms(N node, long now) {

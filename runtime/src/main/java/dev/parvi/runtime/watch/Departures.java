@@ -2,6 +2,7 @@ package dev.parvi.runtime.watch;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
@@ -31,5 +32,14 @@ final class Departures {
         var unique = member.uniqueAddress();
         Cluster.get(system).down(unique.address());
         system.eventStream().publish(new QuarantinedEvent(new UniqueAddress(unique.address(), unique.longUid())));
+    }
+
+    /** Returns the {@link #candidates} in the order of their addresses, beginning after this node. */
+    static List<Member> ring(Cluster cluster) {
+        var others = candidates(cluster);
+        var self = cluster.selfMember();
+        var behind = others.stream().filter(other -> Member.ordering().compare(other, self) > 0);
+        var before = others.stream().filter(other -> Member.ordering().compare(other, self) < 0);
+        return Stream.concat(behind, before).toList();
     }
 }

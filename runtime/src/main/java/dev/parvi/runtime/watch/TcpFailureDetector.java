@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
@@ -60,7 +59,7 @@ public final class TcpFailureDetector {
         var now = System.nanoTime();
         if (now - lastCheckNanos > INTERVAL.plus(TIMEOUT).multipliedBy(2).toNanos()) evidence.forget();
         lastCheckNanos = now;
-        var watched = watched();
+        var watched = Departures.ring(cluster).stream().limit(WATCHED_MAX).toList();
         if (!watched.isEmpty()) evaluate(watched);
     }
 
@@ -85,15 +84,6 @@ public final class TcpFailureDetector {
             LOG.warn("Node {} is gone: {}; its entities move", member.address(), why);
             Departures.declare(member, system);
         });
-    }
-
-    /** Returns the next members after this node, wrapping around at the end. */
-    private List<Member> watched() {
-        var others = Departures.candidates(cluster);
-        var self = cluster.selfMember();
-        var behind = others.stream().filter(other -> Member.ordering().compare(other, self) > 0);
-        var before = others.stream().filter(other -> Member.ordering().compare(other, self) < 0);
-        return Stream.concat(behind, before).limit(WATCHED_MAX).toList();
     }
 
     private static InetSocketAddress port(Member member) {

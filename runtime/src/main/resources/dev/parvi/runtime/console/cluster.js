@@ -45,6 +45,7 @@ export function overviewOf({ status, top, shards }, seats, before) {
     service: `${status.service} ${status.serviceVersion}`,
     store: status.store.url,
     findings: status.findings,
+    risks: status.risks ?? [],
     failingTasks: top.nodes.flatMap(({ node, failingTasks = [] }) => failingTasks.map((task) => ({ ...task, node }))),
     types: status.types,
     unservedTypes: status.unservedTypes,

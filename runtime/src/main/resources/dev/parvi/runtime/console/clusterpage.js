@@ -17,6 +17,7 @@ export function ClusterPage({ cluster }) {
     <p class="help"><span class="id">${overview.name}</span> on <span class="id">${overview.store}</span></p>
     <${FailingConsumers} />
     <${FailingTasks} tasks=${overview.failingTasks} />
+    <${Risks} risks=${overview.risks} />
     <section class="tiles" aria-label="Figures">
       <${Tile} name="nodes" value=${count(overview.nodes.size)}>
         <${Health} nodes=${seated(overview)} findings=${overview.findings} tasks=${overview.failingTasks} />
@@ -85,9 +86,21 @@ function Health({ nodes, findings, tasks }) {
   return problems.length === 0 ? html`<p class="well">All nodes are healthy.</p>` : html`<p class="unwell">${problems.join(" ")}</p>`;
 }
 
+function Risks({ risks }) {
+  if (risks.length === 0) return null;
+  return html`
+    <details class="risks">
+      <summary class="unwell">${counted(risks.length, "risk", "risks")}: ${[...new Set(risks.map(({ name }) => name))].join(", ")}</summary>
+      <ul class="findings" aria-label="Risks">
+        ${risks.map(({ name, what, remedy }) => html`<li key=${what}><span class="id">${name}</span> <strong>${what}.</strong> ${remedy}</li>`)}
+      </ul>
+    </details>
+  `;
+}
+
 function FailingConsumers() {
   const { data } = usePolled("/consumers", CONSUMERS_INTERVAL);
-  const failing = (data?.consumers ?? []).filter(({ name, held, stopped }) => !name.startsWith(".") && (stopped || held.length > 0));
+  const failing = (data?.consumers ?? []).filter(({ name, held, stopped }) => !name.startsWith(".") && (stopped || held.some(({ attempts }) => attempts > 0)));
   return failing.map(
     ({ name, held, stopped }) =>
       html`<p key=${name} class="unwell">The consumer <a href="#/consumers">${name}</a> ${stopped ? "is stopped" : `holds ${counted(held.length, "entity", "entities")}`}.</p>`,

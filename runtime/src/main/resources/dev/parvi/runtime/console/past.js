@@ -88,7 +88,7 @@ export function EventList({ name, head, chosen, onChoose }) {
     <${Problem} failure=${known.failure} />
     <${Table}
       caption="Events"
-      heads=${["revision", "time", "command", ["for", "rare"], "event", "process"]}
+      heads=${["revision", "time", "command", ["for", "rare"], "event", "causes, effects"]}
       empty="The entity has no events yet."
       rows=${known.events.map((event) => ({
         key: event.revision,

@@ -31,6 +31,9 @@ final class WebhookSettingsTest {
                 "entity: a, secret-file: s, url: \"http://h/k3y x\" | url must be http://HOST/PATH",
                 "entity: a, secret-file: s, url: \"http://h/\", name: \"a b\" | name must have letters",
                 "entity: a, secret-file: s, url: \"http://h/\", source: \"a b\" | source must be a URI",
+                "entity: a, secret-file: s, url: \"https://a_b/k3y\" | has a host with an underscore",
+                "entity: a, secret-file: s, url: \"http://h/\", requests-max: 0 | requests-max must be a number",
+                "entity: a, secret-file: s, secretfile: t, url: \"http://h/\" | is set twice",
                 "entity: a, secret: k3y, url: \"http://h/\" | has no setting \"secret\""
             })
     void a_mistake_is_named_without_the_url(String item, String message) {
@@ -50,7 +53,17 @@ final class WebhookSettingsTest {
                         Path.of("s"),
                         "ride-webhook",
                         "/ride",
-                        true));
+                        true,
+                        64));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"secretfile", "\"secret.file\"", "secretFile"})
+    void keys_are_read_as_variables_spell_them_and_hosts_as_containers_do(String key) {
+        var settings = parse("entity: a, url: \"http://shop_mailer:81/p\", " + key + ": s")
+                .get(0);
+        assertThat(settings.secretFile()).hasToString("s");
+        assertThat(settings.host()).isEqualTo("shop_mailer");
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The observer is node A. Times are in rounds: the acceptable pause has 8, and the tolerance 16. */
@@ -39,6 +40,44 @@ class DelayEvidenceTest {
         assertThat(verdicts.subList(0, WARM_UP + 16))
                 .allMatch(verdict -> verdict.lost().isEmpty());
         assertThat(last(verdicts).lost()).containsExactly("C");
+    }
+
+    @Test
+    void a_node_asks_three_others_until_one_reports_a_missing_answer() {
+        var ring = List.of("B", "C", "D", "E", "F");
+        for (var n = 0; n < 50; n++) assertThat(askRing(ring, "").asked).containsExactly("B", "C", "D");
+
+        // F has been silent for two rounds when its neighbours report that.
+        var rounds = new ArrayList<Round>();
+        for (var n = 2; n < 28; n++) {
+            for (var witness : List.of("C", "D", "E")) evidence.onReport(witness, n < 10 ? Set.of() : Set.of("F"), now);
+            rounds.add(askRing(ring, "F"));
+        }
+
+        assertThat(rounds).allMatch(round -> round.asked.equals(ring));
+        assertThat(rounds.subList(0, 8)).allMatch(round -> round.verdict.late().isEmpty());
+        assertThat(rounds.get(8).verdict.late()).containsExactly("F");
+        for (var n = 0; n < 10; n++) askRing(ring, "");
+        assertThat(askRing(ring, "").asked).hasSize(3);
+    }
+
+    @Test
+    void a_silent_neighbour_raises_the_alert_in_the_third_round() {
+        var ring = List.of("B", "C", "D", "E");
+        askRing(ring, "");
+
+        assertThat(Stream.generate(() -> askRing(ring, "B").verdict.isAlert()).limit(3))
+                .containsExactly(false, false, true);
+    }
+
+    private record Round(DelayEvidence.Verdict<String> verdict, List<String> asked) {}
+
+    private Round askRing(List<String> ring, String silent) {
+        now += ROUND;
+        var verdict = evidence.evaluate(Set.copyOf(ring), Set.of(), now);
+        var asked = evidence.toAsk(ring, verdict, now);
+        for (var node : asked) if (!node.equals(silent)) evidence.onAnswer(node, now, now);
+        return new Round(verdict, asked);
     }
 
     @Test

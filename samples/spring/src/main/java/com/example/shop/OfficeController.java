@@ -16,9 +16,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/office")
 class OfficeController {
     private final ConcertClient concerts;
+    private final TicketClient tickets;
     private final Sales sales;
 
-    OfficeController(ConcertClient concerts, Sales sales) {
+    OfficeController(ConcertClient concerts, TicketClient tickets, Sales sales) {
+        this.tickets = tickets;
         this.concerts = concerts;
         this.sales = sales;
     }
@@ -35,6 +37,12 @@ class OfficeController {
     @PostMapping("/concerts/{id}/call-off")
     ConcertState callOff(@PathVariable String id, Principal user) {
         return concerts.as(user.getName()).blocking().callOff(id, Empty.getDefaultInstance());
+    }
+
+    /** Counts in the index, so a ticket is included as soon as it is issued. */
+    @GetMapping("/concerts/{id}/tickets")
+    long issued(@PathVariable String id) {
+        return tickets.list().where("concert", id).totals().join().count();
     }
 
     @GetMapping("/revenues")

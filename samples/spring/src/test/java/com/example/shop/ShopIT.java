@@ -115,6 +115,7 @@ final class ShopIT {
     }
 
     private void refundsAllBuyers(ShopProcess shop) {
+        assertThat(shop.get(ORGANIZER, "/office/concerts/jazz/tickets").body()).isEqualTo("" + (SOLD + WAITING + 1));
         assertThat(shop.send(ORGANIZER, "POST", "/office/concerts/jazz/call-off", "")
                         .join()
                         .statusCode())

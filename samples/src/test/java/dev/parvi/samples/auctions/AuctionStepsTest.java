@@ -3,13 +3,17 @@ package dev.parvi.samples.auctions;
 import static dev.parvi.entity.Rejection.Code.FAILED_PRECONDITION;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.parvi.entity.EventContext;
 import dev.parvi.samples.bank.AccountClient;
 import dev.parvi.samples.bank.DepositRequest;
 import dev.parvi.samples.bank.WithdrawRequest;
 import dev.parvi.testkit.ConsumerScenario;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class AuctionStepsTest {
     private static final Instant NOON = Instant.parse("2026-07-01T12:00:00Z");
@@ -53,6 +57,24 @@ final class AuctionStepsTest {
                         client -> AccountClient.of(client).withdraw("ann", PRICE),
                         client -> AuctionClient.of(client).settle("vase", SettleRequest.getDefaultInstance()),
                         client -> AccountClient.of(client).deposit("ann", PAID));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"61 * * * *", "0 0 31 2 *"})
+    void a_wrong_schedule_fails_the_test_of_its_consumer(String cron) {
+        var wrong = new AuctionConsumer() {
+            @Override
+            public String name() {
+                return "wrong";
+            }
+
+            @Override
+            protected void sold(Sold event, EventContext context) {
+                var unused = AccountClient.of(context.every(cron, ZoneOffset.UTC, "fee"))
+                        .withdraw("ann", PRICE);
+            }
+        };
+        assertThatThrownBy(() -> ConsumerScenario.of(wrong, "vase").when(sold)).hasMessageContaining("cron expression");
     }
 
     @Test

@@ -36,8 +36,10 @@ final class AccountAccessIT {
     }
 
     @Test
-    void without_rules_each_principal_may_delete_what_is_deletable() {
-        assertThat(AccessRules.of(PlaybackEntity.TYPE).mayDelete(alice, "bob")).isTrue();
+    void a_deletion_needs_its_own_rule() {
+        assertThat(AccessRules.of(PlaybackEntity.TYPE).mayDelete(alice, "alice"))
+                .isTrue();
+        assertThat(AccessRules.of(PlaybackEntity.TYPE).mayDelete(alice, "bob")).isFalse();
         assertThat(AccessRules.of(PlaybackEntity.TYPE).mayDelete(Caller.ANONYMOUS, "bob"))
                 .isFalse();
         assertThat(rules.mayDelete(alice, "alice")).isFalse();

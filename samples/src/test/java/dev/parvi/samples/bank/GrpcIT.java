@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import dev.parvi.protobuf.LiveGrpc;
@@ -31,6 +34,7 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -126,8 +130,16 @@ final class GrpcIT {
                         .deposit(FIVE)
                         .getBalance())
                 .isEqualTo(10);
-        assertThat(codeOf(() -> account("a").withCompression("gzip").deposit(FIVE)))
-                .isEqualTo(Status.Code.UNIMPLEMENTED);
+        assertThat(account("packed").withCompression("gzip").deposit(FIVE).getBalance())
+                .isEqualTo(5);
+        var huge = UnknownFieldSet.Field.newBuilder().addLengthDelimited(ByteString.copyFrom(new byte[30 << 20]));
+        var tooLarge = FIVE.toBuilder()
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().addField(9, huge.build()).build())
+                .build();
+        for (var compression : List.of("identity", "gzip"))
+            assertThat(codeOf(() -> account("a").withCompression(compression).deposit(tooLarge)))
+                    .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(codeOf(() -> account("%zz").get(GET))).isEqualTo(Status.Code.INVALID_ARGUMENT);
         assertThat(failureOf(() -> AccountGrpc.newBlockingStub(channel).get(GET)))
                 .hasMessageContaining("parvi-id: must be sent");
@@ -152,6 +164,20 @@ final class GrpcIT {
                 .count();
         assertThat(stored).isGreaterThan(100);
         assertThat(account("many").get(GET).getBalance()).isEqualTo(5 * stored);
+    }
+
+    @Test
+    @ClusterTest(nodes = 1, inOneJvm = true, settings = "parvi.node.drain.notice=3s")
+    void the_health_check_fails_together_with_readiness(TestCluster cluster) throws IOException {
+        var management = cluster.node("A").managementUrl();
+        TestNode.send("POST", management + "/drain", "");
+        await().pollDelay(Duration.ZERO)
+                .until(() -> TestNode.send("GET", management + "/ready", "").statusCode() == 503);
+
+        assertThat(HealthGrpc.newBlockingStub(channel)
+                        .check(HealthCheckRequest.getDefaultInstance())
+                        .getStatus())
+                .isEqualTo(HealthCheckResponse.ServingStatus.NOT_SERVING);
     }
 
     /** The channel has no retry policy, but repeats each call that the node reports as not processed. */
@@ -201,7 +227,11 @@ final class GrpcIT {
         var one = WithdrawRequest.newBuilder().setAmount(1).build();
         for (var caller : List.of(Caller.of("alice"), Caller.of("tom", "teller"), Caller.of("bob"))) {
             var account = account("alice", "authorization", "Bearer " + caller.token());
-            assertThat(codeOf(() -> account.deposit(FIVE))).isEqualTo(Status.Code.OK);
+            assertThat(codeOf(() -> account.deposit(FIVE)))
+                    .isEqualTo(
+                            !rules.mayCall(caller, "Deposit", "alice", FIVE)
+                                    ? Status.Code.PERMISSION_DENIED
+                                    : Status.Code.OK);
             assertThat(codeOf(() -> account.withdraw(one)))
                     .isEqualTo(
                             rules.mayCall(caller, "Withdraw", "alice", one)

@@ -10,6 +10,7 @@ import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.runtime.command.Parvi;
 import dev.parvi.samples.bank.AccountClient;
 import dev.parvi.samples.bank.GetRequest;
+import dev.parvi.samples.bank.WithdrawRequest;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -37,13 +38,18 @@ final class RestoredWiresIT {
     @TempDir
     Path folder;
 
-    /** The process {@code p} waits for {@code pc}, which waits for {@code pcc}, which sleeps. Any other reads an account and charges. */
+    /** The process {@code p} waits for {@code pc}, which waits for {@code pcc}, which sleeps. {@code poor} withdraws. Any other reads an account and charges. */
     private static final class Release extends WireProcess {
         @Override
         protected WireResult run(WireRequest request, ProcessContext process) {
             switch (process.id()) {
                 case "p", "pc" -> WireClient.blocking(process).run(process.id() + "c", request);
                 case "pcc" -> process.sleep(Duration.ofSeconds(request.getAmount()));
+                case "poor" ->
+                    AccountClient.blocking(process)
+                            .withdraw(
+                                    "a",
+                                    WithdrawRequest.newBuilder().setAmount(1).build());
                 default -> {
                     AccountClient.blocking(process).get("a", GetRequest.getDefaultInstance());
                     process.sleep(Duration.ofMillis(1));
@@ -76,7 +82,25 @@ final class RestoredWiresIT {
             run(restored, "w", "other");
             await(restored, "w", ProcessInfo::hasEndedAt);
         }
-        assertThat(lost()).contains("repeated: step charge", "0 commands lost").doesNotContain("lost: ");
+        assertThat(lost()).contains("repeated: step charge", "0 commands lost").doesNotContain("lost: ", "differs");
+    }
+
+    @Test
+    void a_repeated_process_that_ends_differently_is_listed() throws IOException {
+        try (var old = start("old")) {
+            run(old, "kept", "k1");
+            parvi("backup", "--once", "--to=" + folder.resolve("backup"), store("old"));
+            TestNode.send("POST", old.url() + "/wire/poor/run", REQUEST);
+            await(old, "poor", ProcessInfo::hasEndedAt);
+        }
+        parvi("restore", "--from=" + folder.resolve("backup"), store("new"));
+        try (var restored = start("new")) {
+            TestNode.send("POST", restored.url() + "/account/a/deposit", "{\"amount\": 1}");
+            run(restored, "poor", "k2");
+            await(restored, "poor", ProcessInfo::hasEndedAt);
+        }
+        assertThat(lost())
+                .contains("differs: wire/poor was REJECTED, and is now COMPLETED", "have now ended differently: 1.");
     }
 
     @Test

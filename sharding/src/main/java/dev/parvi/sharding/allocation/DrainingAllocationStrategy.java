@@ -21,14 +21,15 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Moves the shards away from leaving nodes one at a time, and allocates no shards to these nodes. Delegates all other decisions to the
- * usual strategy. This strategy must be called many times a second. It calls the usual strategy no more often than Pekko would.
+ * usual strategy. While a node leaves, {@link LeavingNodes} has it called many times a second. It calls the usual strategy no more often than Pekko would.
  *
  * <p>While nodes of several releases run, shards are allocated to the release of the node that joined last, because the other nodes are
  * about to be replaced. Pekko's strategy would take the highest version. In a rollback, this would gather the shards on the nodes that are
  * still to be stopped.
  */
 public final class DrainingAllocationStrategy implements ActorSystemDependentAllocationStrategy {
-    private static final long USUAL_EVERY_NANOS = Duration.ofSeconds(10).toNanos();
+    /** A little less than the interval of Pekko's own calls, so that none of them is left out. */
+    private static final long USUAL_EVERY_NANOS = Duration.ofSeconds(9).toNanos();
 
     /** The time after which the next shard moves, even if the last one is not allocated yet. */
     private static final long PLACED_MAX_NANOS = Duration.ofSeconds(2).toNanos();

@@ -2,6 +2,7 @@ package dev.parvi.sharding.allocation;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.AbstractActorWithTimers;
@@ -16,6 +17,7 @@ import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.sharding.ShardCoordinator;
 
 /**
  * Tracks the nodes that have announced that they will leave. A leaving node repeats its announcement to all current members. An
@@ -32,6 +34,10 @@ public final class LeavingNodes implements Extension {
     private static final String ACTOR = "parvi-leaving";
     private static final String LEAVING = "leaving";
     private static final Duration ANNOUNCE_EVERY = Duration.ofMillis(250);
+    private static final Move MOVE = new Move();
+    private static final Duration MOVE_EVERY = Duration.ofMillis(50);
+    private static final String COORDINATORS = "/system/sharding/*Coordinator/singleton/coordinator";
+    private static final Object REBALANCE = rebalanceTick();
     private static final long EXPIRY_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final Cluster cluster;
@@ -41,6 +47,16 @@ public final class LeavingNodes implements Extension {
     private LeavingNodes(ActorSystem system) {
         this.cluster = Cluster.get(system);
         this.actor = system.actorOf(Props.create(Announcer.class, () -> new Announcer(this)), ACTOR);
+    }
+
+    /** Pekko has no public way to start a round of rebalancing. This is the message of its timer. */
+    private static Object rebalanceTick() {
+        try {
+            var type = Class.forName(ShardCoordinator.class.getName() + "$RebalanceTick$");
+            return Objects.requireNonNull(type.getField("MODULE$").get(null));
+        } catch (ReflectiveOperationException changed) {
+            throw new IllegalStateException("this version of Pekko Cluster Sharding is not supported", changed);
+        }
     }
 
     /** Returns the instance of this actor system. It receives announcements from the first call on. */
@@ -93,6 +109,8 @@ public final class LeavingNodes implements Extension {
 
     private record Announce() {}
 
+    private record Move() {}
+
     /** Sends and receives the announcements. */
     private static final class Announcer extends AbstractActorWithTimers {
         private final LeavingNodes nodes;
@@ -105,10 +123,22 @@ public final class LeavingNodes implements Extension {
         public Receive createReceive() {
             return receiveBuilder()
                     .match(Announce.class, announce -> announceToAll())
-                    .matchEquals(
-                            LEAVING,
-                            word -> nodes.onAnnounced(getSender().path().address()))
+                    .matchEquals(LEAVING, word -> onAnnounced(getSender().path().address()))
+                    .match(Move.class, move -> moveShards())
                     .build();
+        }
+
+        private void onAnnounced(Address node) {
+            nodes.onAnnounced(node);
+            if (!getTimers().isTimerActive(MOVE)) moveShards();
+        }
+
+        /** The coordinators of this node would call their strategies only every ten seconds. */
+        private void moveShards() {
+            nodes.announcedNanos.keySet().removeIf(node -> !nodes.isLeaving(node));
+            if (nodes.announcedNanos.isEmpty()) return;
+            getContext().actorSelection(COORDINATORS).tell(REBALANCE, ActorRef.noSender());
+            getTimers().startSingleTimer(MOVE, MOVE, MOVE_EVERY);
         }
 
         private void announceToAll() {

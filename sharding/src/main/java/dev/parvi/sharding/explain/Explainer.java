@@ -6,6 +6,7 @@ import dev.parvi.protobuf.Explanation;
 import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.NodeName;
+import dev.parvi.protobuf.NodeRisks;
 import dev.parvi.protobuf.NodeShards;
 import dev.parvi.protobuf.NodeTop;
 import dev.parvi.protobuf.NodeView;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
@@ -59,8 +61,9 @@ public final class Explainer {
     }
 
     /** Starts to answer the requests of other nodes. */
-    public static Explainer start(ActorSystem system, LocalEntities here, NodeName self) {
-        system.actorOf(ExplainerActor.props(here, self), ACTOR);
+    public static Explainer start(
+            ActorSystem system, LocalEntities here, NodeName self, Supplier<CompletableFuture<NodeRisks>> risks) {
+        system.actorOf(ExplainerActor.props(here, self, risks), ACTOR);
         return new Explainer(system, here);
     }
 
@@ -105,6 +108,15 @@ public final class Explainer {
                     .toList();
             return top.addAllTypes(TimeSums.merged(types)).build();
         });
+    }
+
+    /** Returns the nodes with their risks. Completes within seconds and never fails. */
+    public CompletableFuture<Top> risks() {
+        return askAll(TopAsk.newBuilder().setWithRisks(true).build(), NodeTop.class)
+                .thenApply(all -> Top.newBuilder()
+                        .addAllNodes(all.answers())
+                        .addAllSilent(all.silent())
+                        .build());
     }
 
     /** Returns the locations of the shards of these types. Completes within seconds and never fails. */

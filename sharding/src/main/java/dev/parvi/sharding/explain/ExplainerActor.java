@@ -4,6 +4,7 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EntityAsk;
 import dev.parvi.protobuf.FailingTask;
 import dev.parvi.protobuf.NodeName;
+import dev.parvi.protobuf.NodeRisks;
 import dev.parvi.protobuf.NodeTop;
 import dev.parvi.protobuf.NodeView;
 import dev.parvi.protobuf.TopAsk;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
@@ -32,14 +34,16 @@ final class ExplainerActor extends AbstractActor {
 
     private final Explainer.LocalEntities here;
     private final NodeName self;
+    private final Supplier<CompletableFuture<NodeRisks>> risks;
 
-    private ExplainerActor(Explainer.LocalEntities here, NodeName self) {
+    private ExplainerActor(Explainer.LocalEntities here, NodeName self, Supplier<CompletableFuture<NodeRisks>> risks) {
+        this.risks = risks;
         this.here = here;
         this.self = self;
     }
 
-    static Props props(Explainer.LocalEntities here, NodeName self) {
-        return Props.create(ExplainerActor.class, () -> new ExplainerActor(here, self));
+    static Props props(Explainer.LocalEntities here, NodeName self, Supplier<CompletableFuture<NodeRisks>> risks) {
+        return Props.create(ExplainerActor.class, () -> new ExplainerActor(here, self, risks));
     }
 
     @Override
@@ -69,6 +73,12 @@ final class ExplainerActor extends AbstractActor {
     private void onTopAsk(TopAsk ask) {
         var asker = getSender();
         var answerer = getSelf();
+        if (ask.getWithRisks()) {
+            risks.get()
+                    .thenAccept(own -> asker.tell(
+                            NodeTop.newBuilder().setNode(self).setRisks(own).build(), answerer));
+            return;
+        }
         var top = top(ask.getMax());
         var asked = ask.getShardsOfList().stream().map(this::shards).toList();
         CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).thenRun(() -> {

@@ -64,7 +64,7 @@ public final class NodeThreads extends WatchedThreads {
 
     private boolean host(Runnable entityTask, Slot slot) {
         if (System.nanoTime() - restEndNanos < 0) return false;
-        if (places.decrementAndGet() >= 0 && slot.next.compareAndSet(null, () -> runCode(entityTask))) return true;
+        if (places.decrementAndGet() >= 0 && slot.offer(() -> runCode(entityTask))) return true;
         places.incrementAndGet();
         return false;
     }
@@ -85,7 +85,7 @@ public final class NodeThreads extends WatchedThreads {
     @Override
     public void execute(Runnable task) {
         var slot = CURRENT.get();
-        if (slot == null || slot.pool != this || !slot.next.compareAndSet(null, task)) super.execute(task);
+        if (slot == null || slot.pool != this || !slot.offer(task)) super.execute(task);
     }
 
     @Override
@@ -104,6 +104,11 @@ public final class NodeThreads extends WatchedThreads {
         slot.giveAway();
     }
 
+    @Override
+    boolean needsTicks() {
+        return super.needsTicks() || slots.stream().anyMatch(slot -> slot.next.get() != null);
+    }
+
     /** Returns waiting tasks to the queue, so that a blocked task does not delay the next one. */
     @Override
     void tick() {
@@ -118,6 +123,12 @@ public final class NodeThreads extends WatchedThreads {
 
     /** The task that a thread runs next, before it takes one from the queue. */
     private record Slot(NodeThreads pool, Thread thread, AtomicReference<@Nullable Runnable> next) {
+        boolean offer(Runnable task) {
+            var isTaken = next.compareAndSet(null, task);
+            if (isTaken) pool.requestTick();
+            return isTaken;
+        }
+
         void run() {
             var task = next.getAndSet(null);
             if (task != null) task.run();

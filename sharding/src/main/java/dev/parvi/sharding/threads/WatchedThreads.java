@@ -1,6 +1,7 @@
 package dev.parvi.sharding.threads;
 
 import dev.parvi.tasks.BackgroundTask;
+import dev.parvi.tasks.BusyTimer;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,7 +10,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
 import scala.concurrent.ExecutionContext;
@@ -33,7 +33,7 @@ abstract class WatchedThreads extends ThreadPoolExecutor {
 
     private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
     private final ThreadLocal<Worker> current = ThreadLocal.withInitial(this::worker);
-    private final Cancellable ticker;
+    private final BusyTimer ticker;
 
     /**
      * Creates the pool. The scheduler thread adds and removes threads.
@@ -45,8 +45,10 @@ abstract class WatchedThreads extends ThreadPoolExecutor {
         super(usual, usual, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         this.usual = usual;
         this.most = Math.max(usual, most);
-        this.ticker = scheduler.scheduleWithFixedDelay(
-                TICK, TICK, BackgroundTask.guarded("entity-threads", this::tick), ExecutionContext.parasitic$.MODULE$);
+        this.ticker = new BusyTimer(
+                tick -> scheduler.scheduleOnce(TICK, tick, ExecutionContext.parasitic$.MODULE$),
+                this::needsTicks,
+                BackgroundTask.guarded("entity-threads", this::tick));
     }
 
     /** Returns the number of processors, but at least two: with one thread, a blocked task would stop all others. */
@@ -69,7 +71,18 @@ abstract class WatchedThreads extends ThreadPoolExecutor {
 
     /** Marks the current thread as running entity code. */
     final void onCodeBegun() {
-        current.get().busySince().setRelease(ticks.getPlain());
+        current.get().busySince().set(ticks.getPlain());
+        ticker.onBusy();
+    }
+
+    final void requestTick() {
+        ticker.onBusy();
+    }
+
+    boolean needsTicks() {
+        return !isShutdown()
+                && (getCorePoolSize() > usual
+                        || workers.stream().anyMatch(worker -> worker.busySince.get() != Worker.IDLE));
     }
 
     final void onCodeEnded() {
@@ -90,11 +103,6 @@ abstract class WatchedThreads extends ThreadPoolExecutor {
             setCorePoolSize(size - 1);
             setMaximumPoolSize(size - 1);
         }
-    }
-
-    @Override
-    protected void terminated() {
-        ticker.cancel();
     }
 
     /** A thread, and the tick at which its current call started. */

@@ -78,10 +78,10 @@ final class DrainingAllocationStrategyTest {
     }
 
     @Test
-    void without_leaving_nodes_the_usual_strategy_runs_every_ten_seconds() {
+    void without_leaving_nodes_the_usual_strategy_runs_no_more_often_than_the_ticks_of_pekko() {
         for (var n = 0; n < 100; n++) {
             assertThat(next(regions("1", "2"))).isEmpty();
-            nanos += Duration.ofMillis(99).toNanos();
+            nanos += Duration.ofMillis(89).toNanos();
         }
         assertThat(usual.asked).isEmpty();
         nanos += Duration.ofMillis(100).toNanos();

@@ -19,6 +19,8 @@ import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.OutcomeRecord;
+import dev.parvi.protobuf.PlannedStep;
+import dev.parvi.protobuf.PlannedSteps;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,10 +30,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the guarantees that hold for every application, while a run goes on and at its end. */
 final class Checks {
+    private static final Pattern DERIVED_KEY = Pattern.compile("(.+)(/\\d+/)[^/]+/[^/]+");
+
     private final EventLoop loop;
     private final Disk disk;
     private final Application application;
@@ -113,10 +118,29 @@ final class Checks {
                 loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity
                         + (isEntity ? " twice" : ", and has another outcome too"));
         if (!isEntity) return;
+        requireStep(entity, outcome);
         for (var earlier : disk.history(DataKind.OUTCOMES.logOf(entity)))
             if (isSameCommand(earlier.event().getOutcome(), outcome, false))
                 loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity
                         + ", and has another outcome too");
+    }
+
+    /** A command that takes effect without its step could be replaced by another one in a changed delivery. */
+    private void requireStep(String receiver, OutcomeRecord outcome) {
+        var origin = Origin.of(outcome);
+        var event = origin.event().orElse(null);
+        var parts = DERIVED_KEY.matcher(outcome.getIdempotencyKey());
+        if (event == null || !parts.matches() || !parts.group(1).equals(origin.name())) return;
+        var step = PlannedStep.newBuilder()
+                .setReceiver(receiver)
+                .setName(parts.group(2))
+                .build();
+        var none = PlannedSteps.getDefaultInstance();
+        if (disk.history(DataKind.STEPS.logOf(event.consumer(), event.entity())).stream()
+                .filter(entry -> entry.has(none)
+                        && entry.event().getOutcome().getIdempotencyKey().startsWith(Long.toString(event.revision())))
+                .noneMatch(entry -> entry.payload(none).getStepsList().contains(step)))
+            loop.fail("the key " + outcome.getIdempotencyKey() + " was applied without its step");
     }
 
     private boolean hasRetention(String entity) {

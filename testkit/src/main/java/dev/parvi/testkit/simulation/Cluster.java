@@ -72,7 +72,7 @@ final class Cluster {
 
     /** Returns the store without delays and faults. */
     EventStore direct() {
-        return StoreRequest.storeOf(disk, request -> request.executeOn(disk));
+        return StoreRequest.storeOf(disk, true, request -> request.executeOn(disk));
     }
 
     /** Nodes that end are not replaced any more. */

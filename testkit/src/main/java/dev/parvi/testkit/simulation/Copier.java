@@ -37,7 +37,7 @@ final class Copier implements CopyHost {
 
     /** @param pauseMax the longest time before a request */
     EventStore connect(Disk disk, int pauseMax) {
-        return StoreRequest.storeOf(disk, request -> {
+        return StoreRequest.storeOf(disk, true, request -> {
             isKilled |= network.isFaulty() && loop.below(KILLED_EVERY) == 0;
             if (isKilled) throw new Network.Fault("the copier is killed");
             if (pauseMax > 0 && suspendedMillis == 0 && network.isFaulty() && loop.below(SUSPENDED_EVERY) == 0)

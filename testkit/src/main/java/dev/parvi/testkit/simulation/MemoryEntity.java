@@ -1,5 +1,6 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.Owner;
@@ -36,7 +37,7 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
     private final String entity;
     private final Logs logs;
     private final Sequencer<Pending> sequencer;
-    private final Queue<List<EventRecord>> appends = new ArrayDeque<>();
+    private final Queue<Unstored> appends = new ArrayDeque<>();
 
     /** The commands that wait for the recovery; null after it. */
     private @Nullable List<Pending> early = new ArrayList<>();
@@ -95,16 +96,19 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
     }
 
     @Override
-    public final Runnable prepare(List<EventRecord> events, CommandPipeline.Version<?, ?> before) {
+    public final Runnable prepare(
+            List<EventRecord> events, List<LogAppend> companions, CommandPipeline.Version<?, ?> before) {
         return () -> {
-            appends.add(events);
+            appends.add(new Unstored(events, companions));
             if (appends.size() == 1) appendNext();
         };
     }
 
+    private record Unstored(List<EventRecord> events, List<LogAppend> companions) {}
+
     private void appendNext() {
-        var events = appends.element();
-        when(logs.append(entity, stored, events), (isStored, failure) -> {
+        var events = appends.element().events;
+        when(logs.append(new LogAppend(entity, stored, events), appends.element().companions), (isStored, failure) -> {
             if (!Boolean.TRUE.equals(isStored)) {
                 fail(failure != null ? failure : new NotServing("fence lost"));
                 return;

@@ -3,6 +3,7 @@ package dev.parvi.testkit.simulation;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.parvi.core.lists.FieldConditions;
+import dev.parvi.core.lists.IndexTotals;
 import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.lists.ListPlan;
 import dev.parvi.core.lists.ListRange;
@@ -32,6 +33,19 @@ public final class MemoryLists {
         return new ListQuery.Page(
                 page.stream().map(Map.Entry::getValue).toList(),
                 rest.size() > page.size() ? page.get(page.size() - 1).getKey() : "");
+    }
+
+    static ListQuery.Sums totals(
+            ListQuery.Request request, String groupBy, List<String> sums, Map<String, Message> states) {
+        var plan = FieldConditions.of(request).toTotals(sums, groupBy);
+        var totals = IndexTotals.ofOneMoment(plan);
+        states.forEach((id, state) -> {
+            for (var entry :
+                    ListEntry.of(request.type().name(), List.of(plan.list().index()), state))
+                if (plan.list().ranges().stream().anyMatch(range -> contains(range, entry.key())))
+                    totals.add(id, entry.key());
+        });
+        return totals.toSums(sums);
     }
 
     private static Stream<String> sortKeys(ListQuery.Request request, ListPlan plan, Message state) {

@@ -139,6 +139,15 @@ public final class MemoryNode implements EntityClient {
 
     @Override
     public CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
+        return CompletableFuture.completedFuture(MemoryLists.page(request, statesOf(request)));
+    }
+
+    @Override
+    public CompletableFuture<ListQuery.Sums> totals(ListQuery.Request request, String groupBy, List<String> sums) {
+        return CompletableFuture.completedFuture(MemoryLists.totals(request, groupBy, sums, statesOf(request)));
+    }
+
+    private Map<String, Message> statesOf(ListQuery.Request request) {
         var states = new HashMap<String, Message>();
         alive.forEach((entity, copy) -> {
             var name = EntityName.parse(entity);
@@ -148,7 +157,7 @@ public final class MemoryNode implements EntityClient {
                     && !pipeline.isDeleted()
                     && !pipeline.isExpired()) states.put(name.id(), pipeline.state());
         });
-        return CompletableFuture.completedFuture(MemoryLists.page(request, states));
+        return states;
     }
 
     /** Sends the timers and removes the data that are due up to this time, each at its own. */

@@ -33,7 +33,8 @@ final class StoreConnection {
     }
 
     DeliveryStore store() {
-        return new StoreAdapter(StoreRequest.storeOf(disk, this::send));
+        return new StoreAdapter(
+                StoreRequest.storeOf(disk, loop.chance(cluster.deployment().togetherPercent()), this::send));
     }
 
     private CompletableFuture<?> send(StoreRequest request) {
@@ -94,9 +95,12 @@ final class StoreConnection {
     private CompletableFuture<?> execute(StoreRequest request) {
         if (request.is("deleteTo")) beforeErasure(request.argument(0), request.argument(1));
         var append = request.append();
-        var isNew = append != null && disk.history(append.entity()).size() == append.expectedRevision();
+        var before = append == null ? 0 : disk.history(append.entity()).size();
         var result = request.executeOn(disk);
-        if (append != null && isNew) onAppended(append, request.is("change") ? request.argument(1) : List.of());
+        if (append != null && disk.history(append.entity()).size() > before) {
+            append.companions().forEach(companion -> onAppended(companion, List.of()));
+            onAppended(append, request.is("change") ? request.argument(1) : List.of());
+        }
         if (request.is("postpone"))
             request.<List<Schedule.Postponement>>argument(1).forEach(later -> cluster.onPostponed(node, later));
         return result;

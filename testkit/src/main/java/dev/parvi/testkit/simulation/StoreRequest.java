@@ -20,12 +20,15 @@ record StoreRequest(Method method, List<@Nullable Object> arguments) {
     private static final Set<String> REMOVALS = Set.of("deleteTo", "skipTo", "deleteSnapshots", "remove", "postpone");
 
     /** Returns a store that passes each call with a future to the function. */
-    static EventStore storeOf(Disk disk, Function<StoreRequest, CompletableFuture<?>> send) {
+    static EventStore storeOf(Disk disk, boolean appendsTogether, Function<StoreRequest, CompletableFuture<?>> send) {
         var timers = proxy(TimerStore.class, (view, method, arguments) -> call(disk.timers(), method, arguments, send));
         return proxy(
                 EventStore.class,
-                (view, method, arguments) ->
-                        method.getReturnType() == TimerStore.class ? timers : call(disk, method, arguments, send));
+                (view, method, arguments) -> method.getReturnType() == TimerStore.class
+                        ? timers
+                        : method.getName().equals("appendsTogether")
+                                ? Boolean.valueOf(appendsTogether)
+                                : call(disk, method, arguments, send));
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -171,6 +171,11 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     }
 
     @Override
+    public boolean carriesSteps() {
+        return store().appendsTogether();
+    }
+
+    @Override
     public boolean isAbandoned(String consumer) {
         return cluster.isAbandoned(consumer);
     }

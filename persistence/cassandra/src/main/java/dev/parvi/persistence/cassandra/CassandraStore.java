@@ -13,6 +13,7 @@ import dev.parvi.persistence.StoreCounters;
 import dev.parvi.persistence.TimerStore;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.cassandra.Requests.RequestFailure;
+import dev.parvi.protobuf.Risk;
 import dev.parvi.tasks.Daemons;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.function.UnaryOperator;
 final class CassandraStore implements EventStore {
     private static final long TIMEOUT_SECONDS = 30;
 
+    private final RingRisks risks;
     private final Requests requests;
     private final Partitions partitions;
     private final Histories histories;
@@ -47,7 +49,7 @@ final class CassandraStore implements EventStore {
     private final ExecutorService readers;
 
     private CassandraStore(
-            String name,
+            String keyspace,
             CqlSession session,
             Cql cql,
             FeedCql feedCql,
@@ -56,6 +58,8 @@ final class CassandraStore implements EventStore {
             PersistenceSettings common,
             CassandraSettings settings,
             Clocks clocks) {
+        var name = "Cassandra, keyspace " + keyspace;
+        this.risks = new RingRisks(session, keyspace, settings.scope());
         this.readers = Executors.newFixedThreadPool(settings.readers(), Daemons.numbered("parvi-store-reader"));
         this.timer = Executors.newSingleThreadScheduledExecutor(Daemons.named("parvi-store-timer"));
         this.requests = new Requests(session, settings);
@@ -109,8 +113,8 @@ final class CassandraStore implements EventStore {
             var feedCql = new FeedCql(session, keyspace, settings.scope());
             var timerCql = new TimerCql(session, keyspace, settings.scope());
             var listCql = new ListCql(session, keyspace, settings.scope());
-            var name = "Cassandra, keyspace " + keyspace;
-            var store = new CassandraStore(name, session, cql, feedCql, timerCql, listCql, common, settings, clocks);
+            var store =
+                    new CassandraStore(keyspace, session, cql, feedCql, timerCql, listCql, common, settings, clocks);
             new PartitionSizes(session, keyspace).watch(store.timer);
             return store;
         } catch (DriverException failure) {
@@ -155,6 +159,12 @@ final class CassandraStore implements EventStore {
     @Override
     public CompletableFuture<Long> recover(String entity) {
         return writes.change(entity, () -> conditionalWrites.recover(entity).thenApply(PartitionState::head));
+    }
+
+    /** A recovery writes no fence if the entity is new or its last partition is sealed. */
+    @Override
+    public boolean mayGetLateAppend(String entity) {
+        return !conditionalWrites.owns(entity);
     }
 
     @Override
@@ -230,6 +240,16 @@ final class CassandraStore implements EventStore {
     @Override
     public CompletableFuture<Void> awaitFeed() {
         return reading(feed::awaitStored);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return risks.all();
+    }
+
+    @Override
+    public CompletableFuture<String> changeMark() {
+        return reading(feed::changeMark);
     }
 
     @Override

@@ -61,6 +61,11 @@ final class ConditionalWrites {
                         : takeOver(entity, 1));
     }
 
+    /** Returns whether this store has made the last conditional write to the entity, as far as it knows. */
+    boolean owns(String entity) {
+        return fences.find(entity) != null;
+    }
+
     /** Returns the end of the history for readers, at least up to this revision, without events that may still be discarded. */
     CompletableFuture<PartitionState> read(String entity, long revision) {
         return partitions.reaching(entity, revision).thenCompose(tail -> read(entity, revision, tail, 1));

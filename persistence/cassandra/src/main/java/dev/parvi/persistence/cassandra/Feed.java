@@ -15,10 +15,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
 /**
@@ -45,7 +43,10 @@ final class Feed {
     private final RingWalk walk;
     private final EntityFeedReader entityReader;
     private final CassandraSettings settings;
-    private final Map<Slices, FeedDelay> delays = new ConcurrentHashMap<>();
+    private final FeedDelay delay = new FeedDelay();
+
+    /** The last epoch in which an announcement was found. No search is needed while it is open. */
+    private final AtomicLong markedEpoch = new AtomicLong(-1);
 
     Feed(
             Requests requests,
@@ -69,20 +70,39 @@ final class Feed {
 
     /** Completes when the epochs that are open now are closed, or have no announcements. */
     CompletableFuture<Void> awaitStored() {
-        return epochs.read().thenCompose(seen -> awaitClosed(seen, seen.current()));
+        return epochs.read().thenCompose(seen -> awaitClosed(seen, seen));
     }
 
-    private CompletableFuture<Void> awaitClosed(Epochs.Seen seen, long epoch) {
-        if (seen.open() > epoch) return CompletableFuture.completedFuture(null);
-        var open = LongStream.rangeClosed(seen.open(), epoch).boxed().toList();
-        var slices = IntStream.range(0, Slices.COUNT).boxed().toList();
-        return requests.send(cql.findAnyMark(open, slices))
-                .thenCompose(rows -> rows.one() == null
-                        ? CompletableFuture.completedFuture(null)
-                        : epochs.move(seen, settings.feedEpochsKept())
-                                .thenCompose(moved -> Requests.after(PAUSE_MILLIS))
-                                .thenCompose(paused -> epochs.read())
-                                .thenCompose(later -> awaitClosed(later, epoch)));
+    /** Returns the epoch if no open one has announcements. An append leaves one, which stays in an open epoch until that number grows. */
+    CompletableFuture<String> changeMark() {
+        return epochs.read()
+                .thenCompose(seen ->
+                        hasMarks(seen.open(), seen.current()).thenApply(found -> found ? "" : "" + seen.current()));
+    }
+
+    private CompletableFuture<Boolean> hasMarks(long firstEpoch, long lastEpoch) {
+        var known = markedEpoch.get();
+        if (firstEpoch <= known && known <= lastEpoch) return CompletableFuture.completedFuture(true);
+        var open = LongStream.rangeClosed(firstEpoch, lastEpoch).boxed().toList();
+        return requests.sendForAll(cql.findMarkedEpochs(open)).thenApply(rows -> {
+            rows.forEach(row -> markedEpoch.accumulateAndGet(row.getLong("epoch"), Math::max));
+            return !rows.isEmpty();
+        });
+    }
+
+    private CompletableFuture<Void> awaitClosed(Epochs.Seen seen, Epochs.Seen first) {
+        var isWaiting = seen.open() > first.current()
+                ? CompletableFuture.completedFuture(false)
+                : hasMarks(seen.open(), first.current());
+        return isWaiting.thenCompose(found -> {
+            if (found)
+                return epochs.move(seen, settings.feedEpochsKept())
+                        .thenCompose(moved -> Requests.after(PAUSE_MILLIS))
+                        .thenCompose(paused -> epochs.read())
+                        .thenCompose(later -> awaitClosed(later, first));
+            delay.onClosed(first, seen);
+            return CompletableFuture.completedFuture(null);
+        });
     }
 
     /**
@@ -113,6 +133,8 @@ final class Feed {
             var at = cursor.isEmpty() ? Cursor.walk(seen.open()) : Cursor.parse(cursor);
             if (at.epoch() > seen.current()) throw new LostCursor(cursor, "its epoch is in the future");
             var page = new Page(slices, prefix, max, at, seen);
+            // Other readers may close epochs while this page is read, and it does not have their events.
+            page.delayMillis = delay.millisAt(seen);
             return fill(page, READS_MAX)
                     .thenCompose(isLast -> epochs.read().thenApply(now -> {
                         // Announcements are deleted only after the first kept epoch has moved past them. What was read
@@ -211,18 +233,10 @@ final class Feed {
      * later request if it is too early.
      */
     private CompletableFuture<Void> advanceEpoch(Page page) {
-        var open = LongStream.rangeClosed(page.seen.open(), page.seen.current())
-                .boxed()
-                .toList();
-        var slices = IntStream.rangeClosed(page.slices.first(), page.slices.last())
-                .boxed()
-                .toList();
-        var delay = delays.computeIfAbsent(page.slices, first -> new FeedDelay());
-        page.delayMillis = delay.millisAt(page.seen);
-        return requests.send(cql.findAnyMark(open, slices))
-                .thenCompose(rows -> {
-                    if (rows.one() != null) return epochs.move(page.seen, settings.feedEpochsKept());
-                    delay.onNothingWaits(page.seen);
+        var seen = page.seen;
+        return delay.findWaiting(seen, () -> hasMarks(seen.open(), seen.current()))
+                .thenCompose(found -> {
+                    if (found) return epochs.move(seen, settings.feedEpochsKept());
                     page.delayMillis = 0;
                     return CompletableFuture.<Void>completedFuture(null);
                 })
@@ -288,7 +302,7 @@ final class Feed {
         }
 
         FeedPage toFeedPage(boolean isLast) {
-            return new FeedPage(events, damaged, at.toString(), isLast, delayMillis);
+            return new FeedPage(events, damaged, at.toString(), isLast, isLast ? delayMillis : 0);
         }
     }
 

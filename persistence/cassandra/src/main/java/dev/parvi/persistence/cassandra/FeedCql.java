@@ -18,7 +18,7 @@ final class FeedCql {
     private final PreparedStatement moveEpoch;
     private final PreparedStatement addMark;
     private final PreparedStatement findMarks;
-    private final PreparedStatement findAnyMark;
+    private final PreparedStatement findMarkedEpochs;
     private final PreparedStatement findMarksOf;
     private final PreparedStatement forgetMarks;
     private final PreparedStatement findFeedEvents;
@@ -33,8 +33,9 @@ final class FeedCql {
                 "INSERT INTO " + mark + "(epoch, slice, entity, revision, bucket) VALUES (?, ?, ?, ?, ?)");
         findMarks = session.prepare("SELECT entity, revision, bucket FROM " + mark
                 + " WHERE epoch = ? AND slice = ? AND entity >= ? LIMIT ?");
-        findAnyMark = session.prepare(
-                "SELECT entity FROM " + mark + " WHERE epoch IN ? AND slice IN ? PER PARTITION LIMIT 1 LIMIT 1");
+        // With a limit below the page size, Cassandra reads the partitions at once instead of one after the other.
+        findMarkedEpochs = session.prepare(
+                "SELECT epoch FROM " + mark + " WHERE epoch IN ? AND slice IN ? PER PARTITION LIMIT 1 LIMIT 1000");
         findMarksOf = session.prepare("SELECT revision FROM " + mark
                 + " WHERE epoch IN ? AND slice = ? AND entity = ? PER PARTITION LIMIT 1");
         forgetMarks = session.prepare("DELETE FROM " + mark + " WHERE epoch = ? AND slice IN ?");
@@ -65,9 +66,9 @@ final class FeedCql {
         return quorum(findMarks.bind(epoch, slice, from, max)).setPageSize(max);
     }
 
-    /** Finds one announcement of these epochs and slices, if there is any. */
-    Statement<?> findAnyMark(List<Long> epochs, List<Integer> slices) {
-        return quorum(findAnyMark.bind(epochs, slices));
+    /** Finds a row for each slice of these epochs that has announcements. */
+    Statement<?> findMarkedEpochs(List<Long> epochs) {
+        return quorum(findMarkedEpochs.bind(epochs, SLICES));
     }
 
     /** Finds the first announcement of an entity in each of these epochs. */

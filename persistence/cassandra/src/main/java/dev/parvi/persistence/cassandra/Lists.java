@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.parvi.core.lists.IndexTotals;
 import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.lists.ListRange;
+import dev.parvi.core.lists.LongTotals;
 import dev.parvi.core.lists.TotalsPlan;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.Failures;
@@ -60,6 +61,7 @@ final class Lists implements ListStore {
     private final ListVersions versions;
     private final LongSupplier millis;
     private final WritePermit permit;
+    private final LongTotals totals = new LongTotals();
     private final AtomicLong lastTime = new AtomicLong();
 
     Lists(
@@ -197,10 +199,14 @@ final class Lists implements ListStore {
 
     @Override
     public CompletableFuture<IndexTotals> totals(long index, TotalsPlan plan) {
-        return contract(new TotalsScan(requests, cql, index, plan)
-                .run((entity, found) -> versions.forList(entity)
-                        .thenCompose(newest -> Futures.inTurn(found, entry -> removeIfObsolete(entity, entry, newest))
-                                .thenApply(removed -> newest.entries()))));
+        return totals.read(
+                index,
+                plan,
+                max -> contract(new TotalsScan(requests, cql, index, plan, max)
+                        .run((entity, found) -> versions.forList(entity)
+                                .thenCompose(newest -> Futures.inTurn(
+                                                found, entry -> removeIfObsolete(entity, entry, newest))
+                                        .thenApply(removed -> newest.entries())))));
     }
 
     @Override

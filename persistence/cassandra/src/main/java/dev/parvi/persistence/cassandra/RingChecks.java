@@ -8,9 +8,8 @@ import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import dev.parvi.persistence.UnusableStore;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +20,6 @@ import org.slf4j.LoggerFactory;
 final class RingChecks {
     private static final Logger LOG = LoggerFactory.getLogger(RingChecks.class);
     private static final String PAXOS = "v2";
-    private static final int REPLICAS = 3;
 
     private final CqlSession session;
     private final String keyspace;
@@ -38,7 +36,7 @@ final class RingChecks {
      * before it failed. Checks every node of this datacenter, because each node has its own setting.
      */
     void requirePaxos() {
-        for (var node : nodes()) {
+        for (var node : nodes(session)) {
             var variant = setting(node, "paxos_variant", PAXOS);
             if (!variant.equals(PAXOS))
                 throw new UnusableStore("Cassandra's node " + node.getEndPoint() + " has paxos_variant: " + variant
@@ -61,33 +59,14 @@ final class RingChecks {
 
     /** Logs settings that could lose acknowledged events although the store works correctly. Operators decide about them. */
     void warnOfRisks() {
-        var nodes = nodes();
-        var periodic = nodes.stream()
-                .filter(node -> setting(node, "commitlog_sync", "").equals("periodic"))
-                .map(node -> String.valueOf(node.getEndPoint()))
-                .collect(Collectors.toCollection(TreeSet::new));
-        if (!periodic.isEmpty())
-            LOG.warn(
-                    "commitlog_sync: periodic at {}. A server that is killed or loses its power may forget what it"
-                            + " acknowledged in the last ten seconds. It forgets nothing with commitlog_sync: group and"
-                            + " commitlog_sync_group_window: 10ms",
-                    periodic);
-        var replicas = session.getMetadata().getKeyspace(keyspace).stream()
-                .flatMap(found -> found.getReplication().entrySet().stream())
-                .filter(each -> each.getValue().matches("\\d+"))
-                .mapToInt(each -> Integer.parseInt(each.getValue()))
-                .min()
-                .orElse(REPLICAS);
-        if (replicas < Math.min(REPLICAS, nodes.size()))
-            LOG.warn(
-                    "the keyspace {} has {} replicas on {} nodes; three survive the loss of one",
-                    keyspace,
-                    replicas,
-                    nodes.size());
+        var ring = new RingRisks(session, keyspace, scope);
+        var risks = new ArrayList<>(ring.commitLogs());
+        if (ring.replicas() < nodes(session).size()) risks.add(ring.replication());
+        for (var risk : risks) if (!risk.getRemedy().isEmpty()) LOG.warn("{}. {}", risk.getWhat(), risk.getRemedy());
     }
 
     /** Returns the nodes that can be queried. The driver has no connections to other datacenters. */
-    private List<Node> nodes() {
+    static List<Node> nodes(CqlSession session) {
         return session.getMetadata().getNodes().values().stream()
                 .filter(node -> node.getDistance() != NodeDistance.IGNORED)
                 .toList();

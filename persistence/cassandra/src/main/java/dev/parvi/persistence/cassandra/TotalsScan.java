@@ -5,17 +5,22 @@ import com.google.protobuf.ByteString;
 import dev.parvi.core.lists.IndexTotals;
 import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.lists.ListRange;
+import dev.parvi.core.lists.LongTotals;
 import dev.parvi.core.lists.TotalsPlan;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.ListMerge.Position;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -26,11 +31,8 @@ import java.util.stream.IntStream;
  * deleted, so the second read finds an entity that the first has missed, unless it moves again.
  */
 final class TotalsScan {
-    /** Each entity needs three reads. */
-    private static final int ENTRIES_MAX = 5_000;
-
-    /** Leaves room for obsolete entries. */
-    private static final int FOUND_MAX = 2 * ENTRIES_MAX;
+    /** Each entity needs three reads, and stays in memory. */
+    private static final int ENTRIES_MAX = 100_000;
 
     private final Requests requests;
     private final ListCql cql;
@@ -39,9 +41,15 @@ final class TotalsScan {
     private final IndexTotals totals;
     private final Map<String, Set<ListEntry>> found = new HashMap<>();
 
-    private boolean isIncomplete;
+    private final boolean isShort;
+    private final int foundMax;
+    private volatile boolean isIncomplete;
 
-    TotalsScan(Requests requests, ListCql cql, long index, TotalsPlan plan) {
+    /** @param max that of {@link LongTotals#read} */
+    TotalsScan(Requests requests, ListCql cql, long index, TotalsPlan plan, int max) {
+        this.isShort = max < ENTRIES_MAX;
+        // A tenth is left for obsolete entries.
+        this.foundMax = isShort ? max : ENTRIES_MAX + ENTRIES_MAX / 10;
         this.requests = requests;
         this.cql = cql;
         this.index = index;
@@ -50,36 +58,49 @@ final class TotalsScan {
     }
 
     /** @param current returns the entries of an entity, and deletes the obsolete ones among those with which it was found */
-    CompletableFuture<IndexTotals> run(BiFunction<String, Set<ListEntry>, CompletableFuture<Set<ListEntry>>> current) {
+    CompletableFuture<Optional<IndexTotals>> run(
+            BiFunction<String, Set<ListEntry>, CompletableFuture<Set<ListEntry>>> current) {
         var ranges = plan.list().ranges();
         return Futures.inTurn(ranges, this::find)
                 .thenCompose(once -> Futures.inTurn(ranges, this::find))
-                .thenCompose(twice -> Requests.forEach(
-                        found.entrySet().stream().limit(FOUND_MAX).toList(),
+                .thenCompose(twice ->
+                        isIncomplete && isShort ? CompletableFuture.completedFuture(Optional.empty()) : count(current));
+    }
+
+    /** If there are too many entities, a sample shows whether that is because of obsolete entries. */
+    private CompletableFuture<Optional<IndexTotals>> count(
+            BiFunction<String, Set<ListEntry>, CompletableFuture<Set<ListEntry>>> current) {
+        var all = new ArrayList<>(found.entrySet());
+        if (isIncomplete) Collections.shuffle(all);
+        var checked = isIncomplete ? all.subList(0, Math.min(all.size(), LongTotals.SHORT_ENTRIES_MAX)) : all;
+        return Requests.forEach(
+                        checked,
                         each -> current.apply(each.getKey(), each.getValue())
-                                .thenAccept(entries -> count(each.getKey(), entries))))
+                                .thenAccept(entries -> count(each.getKey(), entries)))
                 .thenApply(counted -> {
-                    if (isIncomplete)
-                        throw new NotServing("the index has too many obsolete entries, which are being deleted");
-                    return totals;
+                    if (!isIncomplete) return Optional.of(totals);
+                    if (totals.all().count() > checked.size() * (long) ENTRIES_MAX / foundMax) throw totals.tooMany();
+                    throw new NotServing("the index has too many obsolete entries, which are being deleted");
                 });
     }
 
+    /** A long scan reads one partition at a time, which limits its memory. */
     private CompletableFuture<Void> find(ListRange range) {
-        if (isIncomplete) return Futures.done();
         var from = new Position(range.from(), ByteString.EMPTY);
         var to = new Position(range.to(), ByteString.EMPTY);
-        return Requests.forEach(
-                        IntStream.range(0, ListCql.SLICES).boxed().toList(),
-                        slice -> requests.sendForAll(cql.read(index, slice, false, from, to, FOUND_MAX)))
-                .thenAccept(slices -> slices.forEach(this::remember));
+        var slices = IntStream.range(0, ListCql.SLICES).boxed().toList();
+        Function<Integer, CompletableFuture<Void>> read = slice -> isIncomplete
+                ? Futures.done()
+                : requests.sendForAll(cql.read(index, slice, false, from, to, foundMax + 1))
+                        .thenAccept(this::remember);
+        return isShort ? Requests.forEach(slices, read).thenAccept(done -> {}) : Futures.inTurn(slices, read::apply);
     }
 
-    private void remember(List<Row> rows) {
+    private synchronized void remember(List<Row> rows) {
         for (var row : rows)
             found.computeIfAbsent(String.valueOf(row.getString("entity")), first -> new HashSet<>())
                     .add(new ListEntry(index, Histories.bytes(row.getByteBuffer("key"))));
-        isIncomplete |= Math.max(rows.size(), found.size()) >= FOUND_MAX;
+        isIncomplete |= Math.max(rows.size(), found.size()) > foundMax;
     }
 
     private synchronized void count(String entity, Set<ListEntry> entries) {

@@ -54,6 +54,12 @@
  * <p>Seals, deletions and the first append of a partition are conditional writes. Against another owner they also need a fence, because a
  * condition cannot stop a plain insert that is already in flight.
  *
+ * <h2>Removed nodes</h2>
+ *
+ * <p>A node that is paused after its check of the roster ({@code WritePermit}) may store one append after its removal, which it does not
+ * acknowledge. If the entity has events, the takeover keeps or discards that append for good. A new entity has no owner to fence, so its next
+ * owner reads the head before each answer without events, until its own first append ({@code Sequencer.expectLateAppend}).
+ *
  * <h2>Lost responses</h2>
  *
  * <p>A request that timed out may have been executed, or may still be. The store takes over the entity, which settles the outcome, and
@@ -78,6 +84,11 @@
  * <p>Partitions have no common order, so an entity is announced in an epoch before events are appended to it ({@code Announcements}, {@code
  * Epochs}). {@code Feed} reads the announcements of closed epochs, and the events themselves from their histories. Snapshots are plain
  * writes, because the loss of a snapshot costs only time.
+ *
+ * <p>An append reads the epoch first, so no effect has an earlier epoch than its cause, and the end of an epoch is a cut. It reads the epoch
+ * again when it is stored, and repeats its announcement if that epoch is about to close. A recent value would not do, because the clocks of a
+ * suspended machine stand still. An unacknowledged write that Cassandra applies after its epoch has closed appears with the next event or
+ * takeover of its entity. Time buckets would let a slow append fall behind a reader, and a second table of events would double the writes.
  *
  * <h2>Deleted rows</h2>
  *

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.persistence.cassandra.Clocks.Moment;
@@ -34,6 +35,25 @@ class FeedDelayTest {
             assertThat(delay.millisAt(read(FIRST + 2 + second, 60 + second))).isGreaterThan(50_000);
         assertThat(delay.millisAt(read(FIRST + 2 + Epochs.OPEN, 64))).isGreaterThan(50_000);
         assertThat(delay.millisAt(read(FIRST + 3 + Epochs.OPEN, 65))).isZero();
+    }
+
+    @Test
+    void a_reader_that_was_overtaken_does_not_count_epochs_that_it_has_seen_open() {
+        delay.onClosed(read(FIRST, 0), read(FIRST + Epochs.OPEN + 1, 5));
+        assertThat(delay.millisAt(read(FIRST + Epochs.OPEN, 5))).isEqualTo(Long.MAX_VALUE);
+        assertThat(delay.millisAt(read(FIRST + Epochs.OPEN + 1, 5))).isZero();
+    }
+
+    @Test
+    void readers_share_a_search_until_it_is_old_or_of_other_epochs() {
+        assertThat(delay.findWaiting(read(FIRST, 0), () -> completedFuture(false)))
+                .isCompletedWithValue(false);
+        assertThat(delay.findWaiting(read(FIRST, 0), () -> completedFuture(true)))
+                .isCompletedWithValue(false);
+        assertThat(delay.findWaiting(read(FIRST, 1), () -> completedFuture(true)))
+                .isCompletedWithValue(true);
+        assertThat(delay.findWaiting(read(FIRST + 1, 1), () -> completedFuture(false)))
+                .isCompletedWithValue(false);
     }
 
     private static Seen read(long epoch, long second) {

@@ -15,8 +15,8 @@ import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.lists.ListPlan;
 import dev.parvi.core.lists.ListRange;
 import dev.parvi.core.lists.TotalsPlan;
-import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.Appended;
@@ -115,13 +115,23 @@ final class ListsIT {
                         .collect(Collectors.joining("", "BEGIN UNLOGGED BATCH ", "APPLY BATCH")));
             var lists = store.lists().orElseThrow();
 
-            assertThatThrownBy(() -> lists.totals(INDEX, plan).join())
-                    .cause()
-                    .isInstanceOf(NotServing.class)
-                    .hasMessageContaining("obsolete");
-            assertThat(get(lists.totals(INDEX, plan)).all().count()).isEqualTo(1);
+            assertThat(lists.totals(INDEX, plan).join().all().count()).isEqualTo(1);
+            assertThat(OneNode.execute("SELECT key FROM " + keyspace() + ".list_entry WHERE list = " + INDEX
+                                    + " ALLOW FILTERING")
+                            .all())
+                    .hasSize(1);
 
-            for (var n = 0; n < 100; n++) {
+            var one = List.of(new Record(
+                    ByteString.copyFromUtf8("event"), "", Set.of(new ListEntry(INDEX, ByteString.copyFromUtf8("y")))));
+            Futures.atOnce(
+                            IntStream.range(0, 10_000).boxed().toList(),
+                            64,
+                            n -> store.append(new Append("auction/many" + n, 0, "owner", one))
+                                    .thenAccept(stored -> {}))
+                    .join();
+            assertThat(lists.totals(INDEX, plan).join().all().count()).isEqualTo(10_001);
+
+            for (var n = 0; n < 1_800; n++) {
                 var entries = IntStream.range(0, 50)
                         .mapToObj(value -> new ListEntry(INDEX, ByteString.copyFromUtf8("y" + value)))
                         .collect(Collectors.toSet());
@@ -134,7 +144,7 @@ final class ListsIT {
             assertThatThrownBy(() -> lists.totals(INDEX, plan).join())
                     .cause()
                     .isInstanceOf(Rejection.class)
-                    .hasMessageContaining("5,000");
+                    .hasMessageContaining("100,000");
         }
     }
 

@@ -31,19 +31,16 @@ final class FencedAppends implements WriteTask.EventStatement {
             "INSERT INTO entity(id) SELECT unnest(?::text[]) WHERE" + IS_MEMBER + " ON CONFLICT (id) DO NOTHING; ";
 
     /** The positions of an entity's events must have the order of their revisions. */
-    private static final String STORE = "WITH moved AS (UPDATE entity SET head = moving.head,"
-            + " xact = greatest(xact, pg_current_xact_id())"
-            + " FROM (SELECT * FROM unnest(?::text[], ?::bigint[], ?::bigint[]) AS given(id, before, head)"
-            + PostgresTables.LOCK_ORDER + ") AS moving"
-            + " WHERE entity.id = moving.id AND entity.head = moving.before"
-            + " AND" + IS_MEMBER
-            + " RETURNING entity.id, entity.number, entity.xact),"
-            + " stored AS (INSERT INTO event(entity, revision, writer, record, checksum, key_hash, xact)"
-            + " SELECT number, revision, writer, record, checksum, key_hash, xact FROM"
-            + " unnest(?::text[], ?::bigint[], ?::text[], ?::bytea[], ?::bigint[], ?::bigint[])"
-            + " AS given(id, revision, writer, record, checksum, key_hash)"
-            + " JOIN moved ON moved.id = given.id ORDER BY revision)"
-            + " SELECT id FROM moved";
+    private static final String STORE = statement("", "head = before");
+
+    /**
+     * The same for a group with companions, which is stored only if all its heads are as expected. The locks come first, and return the heads after any
+     * transaction that they have waited for. The update does not compare again: it would begin with the heads in its older snapshot.
+     */
+    private static final String STORE_ALL = statement(
+            " locked AS (SELECT head = before AS is_expected FROM moving, LATERAL"
+                    + " (SELECT head FROM entity WHERE id = moving.id FOR UPDATE) AS found),",
+            "(SELECT count(*) FILTER (WHERE is_expected) FROM locked) = (SELECT count(*) FROM moving)");
 
     /** The same for one event. The server sets up each step of a plan for each execution, and this one needs no arrays, sorts or joins. */
     private static final String STORE_ONE = "WITH moved AS (UPDATE entity SET head = head + 1,"
@@ -70,12 +67,26 @@ final class FencedAppends implements WriteTask.EventStatement {
         this.connection = connection;
     }
 
+    private static String statement(String locks, String condition) {
+        return "WITH moving AS (SELECT * FROM unnest(?::text[], ?::bigint[], ?::bigint[]) AS given(id, before, after)"
+                + PostgresTables.LOCK_ORDER + ")," + locks
+                + " moved AS (UPDATE entity SET head = after, xact = greatest(xact, pg_current_xact_id()) FROM moving"
+                + " WHERE entity.id = moving.id AND " + condition + " AND" + IS_MEMBER
+                + " RETURNING entity.id, entity.number, entity.xact),"
+                + " stored AS (INSERT INTO event(entity, revision, writer, record, checksum, key_hash, xact)"
+                + " SELECT number, revision, writer, record, checksum, key_hash, xact FROM"
+                + " unnest(?::text[], ?::bigint[], ?::text[], ?::bytea[], ?::bigint[], ?::bigint[])"
+                + " AS given(id, revision, writer, record, checksum, key_hash)"
+                + " JOIN moved ON moved.id = given.id ORDER BY revision)"
+                + " SELECT id FROM moved";
+    }
+
     /** The statements that a group needs. */
-    private record Parts(boolean addsEntities, boolean hasOneEvent, boolean changesEntries) {
+    private record Parts(boolean addsEntities, boolean hasOneEvent, boolean hasCompanions, boolean changesEntries) {
         String text() {
             return MemberLock.SHARE
                     + (addsEntities ? ADD : "")
-                    + (hasOneEvent ? STORE_ONE : STORE)
+                    + (hasOneEvent ? STORE_ONE : hasCompanions ? STORE_ALL : STORE)
                     + (changesEntries ? "; " + EntryBatch.STORE_IF_APPENDED : "");
         }
     }
@@ -107,7 +118,7 @@ final class FencedAppends implements WriteTask.EventStatement {
         moved = Set.of();
         try {
             for (var task : group) if (!task.addTo(this)) return false;
-            moved = store();
+            moved = store(group.stream().anyMatch(task -> !task.companions().isEmpty()));
             return !moved.isEmpty();
         } finally {
             events.clear();
@@ -125,10 +136,10 @@ final class FencedAppends implements WriteTask.EventStatement {
     }
 
     /** Returns the entities whose events were stored. All statements are one transaction. It stores nothing if the roster has changed. */
-    private Set<String> store() throws SQLException {
+    private Set<String> store(boolean hasCompanions) throws SQLException {
         connection.setAutoCommit(true);
         try {
-            var parts = new Parts(!added.isEmpty(), events.size() == 1, !entries.isEmpty());
+            var parts = new Parts(!added.isEmpty(), events.size() == 1, hasCompanions, !entries.isEmpty());
             var statement = statements.get(parts);
             if (statement == null) statement = connection.prepareStatement(parts.text());
             statements.put(parts, statement);

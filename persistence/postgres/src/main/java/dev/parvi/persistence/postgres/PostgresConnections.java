@@ -71,6 +71,7 @@ final class PostgresConnections {
         source.setLogServerErrorDetail(false);
         source.setConnectTimeout(seconds(settings.connectTimeout()));
         for (var property : url.properties().entrySet()) source.setProperty(property.getKey(), property.getValue());
+        if (ClientKeySockets.appliesTo(url.properties())) source.setSslfactory(ClientKeySockets.class.getName());
         return source;
     }
 

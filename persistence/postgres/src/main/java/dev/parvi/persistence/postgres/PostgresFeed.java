@@ -44,6 +44,9 @@ final class PostgresFeed {
 
     private static final String FIND_HORIZON = "SELECT below::text::bigint, unassigned::text::bigint";
 
+    /** Precedes a query in its round trip. The server would plan it for each execution once the tables have grown, which takes longer than the query. */
+    private static final String ONE_PLAN = "SELECT set_config('plan_cache_mode', 'force_generic_plan', true); ";
+
     private static final int FETCH_SIZE = 100;
     private static final int SLICE_BYTE = Long.BYTES - 1;
 
@@ -55,6 +58,7 @@ final class PostgresFeed {
     private final PreparedStatement findRows;
     private final PreparedStatement findKeys;
     private final PreparedStatement findListed;
+    private final PreparedStatement findMark;
     private final PreparedStatement findLast;
     private final PreparedStatement findLastBelow;
     private final PreparedStatement findNumbered;
@@ -77,8 +81,7 @@ final class PostgresFeed {
                 + ") BETWEEN ? AND ?) AS wanted FROM entity WHERE number = event.entity OFFSET 0) AS entity"
                 + " ORDER BY event.xact, event.position");
         findRows.setFetchSize(FETCH_SIZE);
-        // Parameters in subqueries are hidden from the planner, which would otherwise plan each execution anew.
-        findKeys = connection.prepareStatement(FIND_HORIZON
+        findKeys = connection.prepareStatement(ONE_PLAN + FIND_HORIZON
                 + ", is_more_beyond, event.xact::text::bigint, position, id, size"
                 + " FROM " + HORIZON + " CROSS JOIN (SELECT ?::xid8 AS label, ?::bigint AS place OFFSET 0) AS reached"
                 + " LEFT JOIN LATERAL (SELECT xact >= below AND (xact, position) > (label, place) AS is_more_beyond"
@@ -87,11 +90,14 @@ final class PostgresFeed {
                 + " (SELECT id FROM entity WHERE number = event.entity) FROM event"
                 + " WHERE (xact, position) > (label, place) AND xact < below ORDER BY xact, position LIMIT " + ROWS_MAX
                 + ") AS event ON true ORDER BY event.xact, position");
-        findListed = connection.prepareStatement("SELECT revision, writer, record, checksum, id"
+        findListed = connection.prepareStatement(ONE_PLAN + "SELECT revision, writer, record, checksum, id"
                 + " FROM unnest((SELECT ?::bigint[]), (SELECT ?::bigint[])) WITH ORDINALITY AS listed(label, place, n),"
                 + " LATERAL (SELECT * FROM event WHERE xact = label::text::xid8 AND position = place OFFSET 0) AS event,"
                 + " LATERAL (SELECT id, deleted FROM entity WHERE number = event.entity OFFSET 0) AS entity"
                 + " WHERE revision > deleted ORDER BY n");
+        findMark = connection.prepareStatement(
+                "SELECT CASE WHEN xact < pg_snapshot_xmin(pg_current_snapshot()) THEN xact || '.' || position ELSE '' END"
+                        + " FROM event ORDER BY xact DESC, position DESC LIMIT 1");
         findLast = connection.prepareStatement(FIND_LAST);
         findLastBelow = connection.prepareStatement(
                 "SELECT xact::text::bigint AS label, position FROM event WHERE xact < ?::xid8 ORDER BY xact DESC, position DESC LIMIT 1");
@@ -133,7 +139,7 @@ final class PostgresFeed {
         bind(findKeys, unrelated);
         findKeys.setString(2, Long.toString(from.xact));
         findKeys.setLong(3, from.position);
-        try (var rows = findKeys.executeQuery()) {
+        try (var rows = withOnePlan(findKeys)) {
             var listing = new Listing(new ArrayList<>(), Horizon.of(rows), rows.getBoolean(3));
             for (var hasRow = rows.getString(6) != null; hasRow; hasRow = rows.next())
                 listing.events.add(new Key(
@@ -148,10 +154,23 @@ final class PostgresFeed {
         findListed.setObject(2, positions.stream().mapToLong(Position::position).toArray());
         var events = new ArrayList<StoredEvent>();
         var damaged = new ArrayList<DamagedRecord>();
-        try (var rows = findListed.executeQuery()) {
+        try (var rows = withOnePlan(findListed)) {
             while (rows.next()) add(rows, events, damaged);
         }
         return new FeedPage(events, damaged, empty.next(), empty.isLast(), empty.delayMillis());
+    }
+
+    private static ResultSet withOnePlan(PreparedStatement query) throws SQLException {
+        query.execute();
+        query.getMoreResults();
+        return query.getResultSet();
+    }
+
+    /** Returns the position of the last event, or an empty string while a transaction that could add an earlier one is running. */
+    String changeMark() throws SQLException {
+        try (var rows = findMark.executeQuery()) {
+            return rows.next() ? PostgresReads.text(rows, 1) : "";
+        }
     }
 
     /** Returns the position of the last event below the horizon. */

@@ -5,6 +5,7 @@ import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.sql.SqlReads;
+import dev.parvi.protobuf.Risk;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -51,6 +52,10 @@ final class PostgresReads extends SqlReads {
                 + " WHERE entity = (SELECT number FROM entity WHERE id = ? AND deleted < ?)"
                 + " AND revision BETWEEN (SELECT ?::bigint) AND (SELECT ?::bigint) AND " + IS_SMALL
                 + " ORDER BY revision");
+    }
+
+    List<Risk> risks() throws SQLException {
+        return PostgresRisks.of(connection);
     }
 
     /** Reads a short range of small events in one round trip. Returns none unless it has all, because only a replay can say why. */

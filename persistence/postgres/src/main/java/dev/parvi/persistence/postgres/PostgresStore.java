@@ -2,12 +2,14 @@ package dev.parvi.persistence.postgres;
 
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.sql.ReaderPool;
 import dev.parvi.persistence.sql.SqlStore;
 import dev.parvi.persistence.sql.StoreThreads;
 import dev.parvi.persistence.sql.WriteQueue;
 import dev.parvi.persistence.sql.WriteTask;
+import dev.parvi.protobuf.Risk;
 import dev.parvi.tasks.Daemons;
 import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
@@ -121,6 +123,11 @@ final class PostgresStore extends SqlStore<PostgresReads> {
     }
 
     @Override
+    public CompletableFuture<String> changeMark() {
+        return readers.read(reads -> reads.feed().changeMark());
+    }
+
+    @Override
     public CompletableFuture<Void> awaitFeed() {
         return readers.read(reads -> reads.feed().last()).thenCompose(this::awaitFeed);
     }
@@ -137,6 +144,11 @@ final class PostgresStore extends SqlStore<PostgresReads> {
     public Stats stats() {
         var stalled = writers.stream().map(PostgresWriter::stalled).max(Comparator.naturalOrder());
         return counters.toStats(queue.unanswered(), stalled.orElse(Duration.ZERO));
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return readers.read(PostgresReads::risks).join();
     }
 
     /** Always empty: after an interruption or the loss of its disk, the server is asked again, and its answer counts. */
@@ -159,7 +171,9 @@ final class PostgresStore extends SqlStore<PostgresReads> {
 
     @Override
     protected <T> CompletableFuture<T> submit(WriteTask<T> task) {
-        if (!isStorable(task.entity()) || !isStorable(task.writer()))
+        if (!isStorable(task.entity())
+                || !isStorable(task.writer())
+                || !task.companions().stream().map(Append::entity).allMatch(PostgresStore::isStorable))
             return CompletableFuture.failedFuture(
                     new IllegalArgumentException("an entity id or a writer is longer than " + NAME_BYTES_MAX
                             + " bytes, or contains a character that PostgreSQL does not store"));

@@ -20,10 +20,12 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The statements of a writer inside one transaction. It first locks the rows of all entities of the group, then compares heads and gathers
@@ -94,16 +96,20 @@ final class PostgresTables implements SqlTables {
         batch.clear();
         entries.clear();
         deletions.clear();
-        var ids = group.stream().map(WriteTask::entity).distinct().toArray();
-        var added = group.stream()
-                .filter(WriteTask::addsEntity)
-                .map(WriteTask::entity)
-                .distinct()
-                .sorted()
-                .toArray();
+        var ids = new HashSet<String>();
+        var missing = new TreeSet<String>();
+        for (var task : group) {
+            ids.add(task.entity());
+            if (task.addsEntity()) missing.add(task.entity());
+            for (var companion : task.companions()) {
+                ids.add(companion.entity());
+                if (companion.expectedRevision() == 0) missing.add(companion.entity());
+            }
+        }
+        var added = missing.toArray();
         var locking = added.length == 0 ? lock : addAndLock;
         locking.setLong(1, roster.member());
-        locking.setArray(locking == lock ? 2 : 3, connection.createArrayOf("text", ids));
+        locking.setArray(locking == lock ? 2 : 3, connection.createArrayOf("text", ids.toArray()));
         if (locking == addAndLock) addAndLock.setArray(2, connection.createArrayOf("text", added));
         locking.execute();
         locking.getMoreResults();
@@ -128,6 +134,12 @@ final class PostgresTables implements SqlTables {
     /** Returns whether the transaction has changed anything. */
     boolean wrote() {
         return wrote;
+    }
+
+    @Override
+    public long head(String entity) {
+        var row = rows.get(entity);
+        return row == null ? 0 : row.head;
     }
 
     @Override

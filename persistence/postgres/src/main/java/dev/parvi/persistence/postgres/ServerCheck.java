@@ -9,7 +9,7 @@ import org.postgresql.PGConnection;
 
 /** Refuses what lies behind a URL, before the store has changed any setting or table there. */
 final class ServerCheck {
-    private static final String REJECTED = "08004";
+    static final String REJECTED = "08004";
     private static final List<String> ENCODINGS = List.of("UTF8", "SQL_ASCII");
 
     private ServerCheck() {}

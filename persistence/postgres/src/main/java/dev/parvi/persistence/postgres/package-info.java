@@ -22,6 +22,11 @@
  *
  * <p>{@code PostgresConnections} opens connections and avoids waits for a server that is unavailable. {@code PostgresSchema} creates the tables and
  * refuses those of another version.
+ *
+ * <p>The label of an event is the number of its transaction, or the label of the entity's previous event if that is greater: the
+ * transaction with the lower number may store the later event. {@code pg_snapshot_xmin} alone would be a limit that any long transaction of
+ * the server delays. So a delayed reader reads {@code pg_locks} twice before it takes its snapshot: twice, because that view collects weak
+ * locks before the others, and before, because a commit releases its locks one by one.
  */
 @NullMarked
 package dev.parvi.persistence.postgres;

@@ -25,7 +25,7 @@ final class CuttingProxy implements AutoCloseable {
     }
 
     /** Both statements that end a transaction. The driver prepares them for a connection and then refers to them by name. */
-    private static final Pattern COMMIT = Pattern.compile("(S_\\d+)?\0(COMMIT\0| WITH moved )");
+    private static final Pattern COMMIT = Pattern.compile("(S_\\d+)?\0(COMMIT\0| WITH (?:moved|moving) )");
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final int target;

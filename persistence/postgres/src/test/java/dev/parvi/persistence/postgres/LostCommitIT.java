@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.persistence.EventLog;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventLog.Fenced;
@@ -66,6 +67,13 @@ final class LostCommitIT {
         assertThat(client.append("a", 3, "w", "four")).isEqualTo(new Appended(4));
         assertThat(client.records("a")).containsExactly("one", "two", "three", "four");
         assertThat(store.stats().failed() + store.stats().fenced()).isZero();
+
+        proxy.next(fault);
+        var own = appendOf("a", 4, "w", "five");
+        var together = new EventLog.Append("a", 4, "w", own.records(), List.of(appendOf("steps", 0, "w", "step")));
+        assertThat(get(store.append(together))).isEqualTo(new Appended(5));
+        assertThat(proxy.hasCut()).isTrue();
+        assertThat(client.records("steps")).containsExactly("step");
     }
 
     @ParameterizedTest

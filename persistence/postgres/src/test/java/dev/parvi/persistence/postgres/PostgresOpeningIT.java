@@ -10,6 +10,7 @@ import dev.parvi.persistence.FeedReader;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.UnusableStore;
+import dev.parvi.protobuf.Risk;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -168,6 +169,23 @@ final class PostgresOpeningIT {
                 .close();
         refused(Stores.freshConfig(server, "postgres.password-file = \"" + folder + "/none\""))
                 .hasMessageContaining("the password file " + folder + "/none cannot be read");
+    }
+
+    @Test
+    void unsafe_settings_of_the_server_are_risks() {
+        try (var unsafe = PostgresServer.startNew("-c", "full_page_writes=off");
+                var store = EventStore.open(Stores.freshConfig(unsafe))) {
+            assertThat(store.risks())
+                    .filteredOn(risk -> !risk.getRemedy().isEmpty())
+                    .extracting(Risk::getName)
+                    .containsExactly("unsynced-commits", "single-copy");
+        }
+        assertThat(PostgresRisks.failover(true, 160_008))
+                .last()
+                .extracting(Risk::getRemedy)
+                .isEqualTo("Update to 16.9 or newer.");
+        assertThat(PostgresRisks.failover(true, 180_000))
+                .allMatch(risk -> risk.getRemedy().isEmpty());
     }
 
     @Test

@@ -13,8 +13,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -33,8 +31,7 @@ final class S3Connection implements AutoCloseable {
 
     private final S3Location location;
     private final S3Settings settings;
-    private final DefaultCredentialsProvider credentials =
-            DefaultCredentialsProvider.builder().build();
+    private final CredentialSources credentials = new CredentialSources();
     private final S3Client client;
     private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("parvi-s3"));
 
@@ -48,7 +45,7 @@ final class S3Connection implements AutoCloseable {
                 .build();
         var builder = S3Client.builder()
                 .region(region(settings))
-                .credentialsProvider(this::resolveCredentials)
+                .credentialsProvider(credentials)
                 // A connection that falls silent leaves time for another attempt.
                 .httpClientBuilder(UrlConnectionHttpClient.builder()
                         .connectionTimeout(CONNECT_TIMEOUT)
@@ -72,14 +69,6 @@ final class S3Connection implements AutoCloseable {
         } catch (SdkException none) {
             throw new TransferFailure(
                     "The region of the bucket is unknown: set " + S3Settings.REGION + " or AWS_REGION", none);
-        }
-    }
-
-    private AwsCredentials resolveCredentials() {
-        try {
-            return credentials.resolveCredentials();
-        } catch (SdkException none) {
-            throw new MissingCredentials(none);
         }
     }
 
@@ -116,10 +105,11 @@ final class S3Connection implements AutoCloseable {
             return request.apply(client);
         } catch (S3Exception answer) {
             throw new IOException(reason(answer), answer);
-        } catch (MissingCredentials none) {
+        } catch (CredentialSources.Missing none) {
             throw new IOException(
-                    "there are no credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, an AWS profile, or a role of the pod or machine",
-                    none.getCause());
+                    "there are no credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, an AWS profile, or a role of the pod or machine"
+                            + credentials.failures(),
+                    none);
         } catch (ApiCallTimeoutException late) {
             throw timedOut(late);
         } catch (SdkException | UncheckedIOException failure) {
@@ -142,7 +132,8 @@ final class S3Connection implements AutoCloseable {
                             .map(" to "::concat)
                             .orElse("");
         if (answer.statusCode() == 401 || answer.statusCode() == 403)
-            return settings.server() + " denied access (" + status + "); check the credentials and their permissions";
+            return settings.server() + " denied access (" + status + "); check the credentials and their permissions"
+                    + credentials.failures();
         return settings.server() + " answered " + status;
     }
 
@@ -151,11 +142,5 @@ final class S3Connection implements AutoCloseable {
         threads.shutdownNow();
         client.close();
         credentials.close();
-    }
-
-    private static final class MissingCredentials extends RuntimeException {
-        MissingCredentials(SdkException cause) {
-            super(cause);
-        }
     }
 }

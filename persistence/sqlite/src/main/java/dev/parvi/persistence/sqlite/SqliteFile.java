@@ -1,7 +1,9 @@
 package dev.parvi.persistence.sqlite;
 
 import dev.parvi.persistence.PersistenceSettings;
+import dev.parvi.persistence.RiskKind;
 import dev.parvi.persistence.UnusableStore;
+import dev.parvi.protobuf.Risk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -30,6 +32,7 @@ public final class SqliteFile {
     private static final int READER_CACHE_KIB = 2_048;
     private static final int WRITER_CACHE_KIB = 16_384;
     private static final Logger LOG = LoggerFactory.getLogger(SqliteFile.class);
+    private static final Set<String> MEMORY_FILE_SYSTEMS = Set.of("tmpfs", "ramfs");
     private static final Set<String> NETWORK_FILE_SYSTEMS =
             Set.of("nfs", "nfs4", "cifs", "smb3", "smbfs", "9p", "afs", "ceph", "fuse.sshfs", "fuse.glusterfs");
 
@@ -87,17 +90,21 @@ public final class SqliteFile {
     }
 
     /** SQLite does not detect network file systems: locks appear to work there, but do not exclude other machines. */
-    void warnOfNetworkFileSystem() {
+    Risk durability() {
         try {
             var type = Files.getFileStore(path).type();
-            if (isNetworkFileSystem(type))
-                LOG.warn(
-                        "{} is on a network file system ({}), whose locks are not reliable: acknowledged events can be lost."
-                                + " Use a local disk, or a PostgreSQL or Cassandra store",
-                        path,
-                        type);
+            if (isNetworkFileSystem(type) || MEMORY_FILE_SYSTEMS.contains(type))
+                return RiskKind.UNSYNCED_COMMITS.found(
+                        path
+                                + (isNetworkFileSystem(type)
+                                        ? " is on a network file system (" + type + "), whose locks are not reliable"
+                                        : " is in memory (" + type + ")")
+                                + ": acknowledged events can be lost",
+                        "Use a local disk, or a PostgreSQL or Cassandra store.");
+            return RiskKind.UNSYNCED_COMMITS.absent("commits are synced to disk");
         } catch (IOException unknown) {
-            LOG.debug("{}: cannot determine the type of its file system", path, unknown);
+            return RiskKind.UNCHECKED.found(
+                    "the file system of " + path + " is unknown", "Make sure that it is a local disk.");
         }
     }
 

@@ -2,11 +2,13 @@ package dev.parvi.persistence.sqlite;
 
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.RecordChecksum;
+import dev.parvi.persistence.RiskKind;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.sql.ReaderPool;
 import dev.parvi.persistence.sql.SqlStore;
 import dev.parvi.persistence.sql.StoreThreads;
 import dev.parvi.persistence.sql.WriteQueue;
+import dev.parvi.protobuf.Risk;
 import dev.parvi.tasks.Daemons;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +71,9 @@ final class SqliteStore extends SqlStore<SqliteReads> {
         var file = new SqliteFile(path, settings);
         file.createFolder();
         new SqliteSchema(file).migrate(SqliteSchema.EVENTS_AT_START_MAX);
-        file.warnOfNetworkFileSystem();
+        var risk = file.durability();
+        if (risk.getName().equals(RiskKind.UNSYNCED_COMMITS.text())
+                && !risk.getRemedy().isEmpty()) LOG.warn("{}. {}", risk.getWhat(), risk.getRemedy());
         try {
             return new SqliteStore(file, settings, opener, keyHash);
         } catch (SQLException failure) {
@@ -105,6 +109,20 @@ final class SqliteStore extends SqlStore<SqliteReads> {
     @Override
     public CompletableFuture<String> feedEnd() {
         return readers.read(reads -> Long.toString(reads.lastPosition()));
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return List.of(
+                file.durability(),
+                RiskKind.SINGLE_COPY.found(
+                        "SQLite keeps one copy: the loss of its disk loses the commands since the last backup",
+                        "Use a replicated disk and accept this risk, or use PostgreSQL or Cassandra."));
+    }
+
+    @Override
+    public CompletableFuture<String> changeMark() {
+        return feedEnd();
     }
 
     @Override

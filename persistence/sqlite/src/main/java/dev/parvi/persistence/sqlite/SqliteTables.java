@@ -78,7 +78,8 @@ final class SqliteTables implements SqlTables {
         return wrote;
     }
 
-    long head(String entity) throws SQLException {
+    @Override
+    public long head(String entity) throws SQLException {
         return find(entity).head;
     }
 

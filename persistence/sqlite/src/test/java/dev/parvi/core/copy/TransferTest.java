@@ -10,7 +10,9 @@ import dev.parvi.persistence.EntityListing.EntityPage;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Record;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -19,6 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +58,25 @@ final class TransferTest {
         assertThat(importAll("")).isEqualTo(exported);
         assertThat(Stores.differences(source, target)).isEmpty();
         assertThat(get(target.claim("another", "there", false)).cluster()).isEqualTo("another");
+    }
+
+    @Test
+    void an_export_may_be_compressed_with_gzip_and_other_changes_are_named() throws IOException {
+        Stores.append(source, "a", "w", 25, 20);
+        export("");
+        var plain = Files.readAllBytes(file());
+        Files.writeString(file(), "\uFEFFPARVIEX1", StandardCharsets.UTF_16LE);
+        assertThatThrownBy(() -> importAll("")).hasMessageContaining("saved as text");
+        try (var out = new ZipOutputStream(Files.newOutputStream(file()))) {
+            out.putNextEntry(new ZipEntry("export"));
+        }
+        assertThatThrownBy(() -> importAll("")).hasMessageContaining("it is compressed");
+
+        try (var out = new GZIPOutputStream(Files.newOutputStream(file()))) {
+            out.write(plain);
+        }
+        importAll("");
+        assertThat(Stores.differences(source, target)).isEmpty();
     }
 
     /** Simulates a Cassandra where the iteration has seen a write that was later discarded. */

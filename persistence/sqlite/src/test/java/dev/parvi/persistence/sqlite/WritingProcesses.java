@@ -8,6 +8,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.sql.SqlStore;
+import dev.parvi.protobuf.Risk;
 import dev.parvi.tasks.BackgroundTask;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -128,6 +129,7 @@ final class WritingProcesses {
                         SqliteProvider.class,
                         NotServing.class,
                         BackgroundTask.class,
+                        Risk.class,
                         ByteString.class,
                         Config.class,
                         Logger.class,

@@ -5,6 +5,7 @@ import com.google.protobuf.StructOrBuilder;
 import com.google.protobuf.Value;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.protobuf.ConsumersView;
+import dev.parvi.protobuf.RiskReport;
 import dev.parvi.protobuf.Top;
 import dev.parvi.runtime.config.StartFailure;
 import java.io.IOException;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Option;
         optionListHeading = "%nOptions:%n",
         footer = {
             "",
-            "Exit code 3: there is a problem.",
+            "Exit code 3: there is a problem. 6: there is only a risk that parvi.node.accepted-risks lacks.",
             "",
             "Example:",
             "  parvi check --node http://10.0.0.7:9080 --clients http://orders:8080 --nodes 3"
@@ -53,6 +54,14 @@ public final class CheckCommand implements Callable<Integer> {
             description = "The number of members that must be up. Default: that of the settings")
     private int nodes;
 
+    @Option(
+            names = "--risks",
+            description = "Also tests the conditions of the guarantees, and says what could be lost.")
+    private boolean failsOnRisks;
+
+    @Option(names = "--show-risks", description = "The same, but risks do not change the exit code.")
+    private boolean showsRisks;
+
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
@@ -65,13 +74,40 @@ public final class CheckCommand implements Callable<Integer> {
         node.ask(url, "/ready");
         print("The node at " + url + " is ready.");
         if (clients != null) checkClients(clients);
+        var hasRisks = false;
         if (node.isAllowed(url, "/status")) {
-            checkCluster(url);
+            var status = checkCluster(url);
             checkBackgroundWork(url);
-        } else print("Members, consumers and tasks are not checked without a token.");
-        if (problems.isEmpty()) print("No problems found.");
+            if (failsOnRisks || showsRisks) hasRisks = checkRisks(url, status);
+        } else {
+            print("Members, consumers, tasks and risks are not checked without a token.");
+            hasRisks = true;
+        }
+        var fails = failsOnRisks && hasRisks;
+        if (problems.isEmpty() && !fails) print("No problems found.");
         problems.forEach(this::print);
-        return (problems.isEmpty() ? StartFailure.Exit.OK : StartFailure.Exit.MACHINE).code();
+        return (!problems.isEmpty()
+                        ? StartFailure.Exit.MACHINE
+                        : fails ? StartFailure.Exit.DAMAGE : StartFailure.Exit.OK)
+                .code();
+    }
+
+    /** Returns whether there is a risk that is not accepted, or the node cannot say. */
+    private boolean checkRisks(String url, Struct status) {
+        if (!status.containsFields("risks")) {
+            print("This node does not test risks: it has an earlier release.");
+            return true;
+        }
+        var report = RiskReport.newBuilder();
+        ManagementClient.read(node.ask(url, "/risks"), report);
+        for (var risk : report.getChecksList())
+            print(
+                    risk.getRemedy().isEmpty()
+                            ? "ok    " + risk.getWhat()
+                            : (risk.getAccepted() ? "known " : "RISK  ") + risk.getWhat() + ". " + risk.getRemedy()
+                                    + " [" + risk.getName() + "]");
+        return report.getChecksList().stream()
+                .anyMatch(risk -> !risk.getRemedy().isEmpty() && !risk.getAccepted());
     }
 
     /** A refusal of a caller without a token also shows that a node has responded. */
@@ -89,7 +125,7 @@ public final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    private void checkCluster(String url) {
+    private Struct checkCluster(String url) {
         var status = Struct.newBuilder();
         ManagementClient.read(node.ask(url, "/status"), status);
         var up = objects(status, "members")
@@ -105,13 +141,16 @@ public final class CheckCommand implements Callable<Integer> {
         objects(status, "findings")
                 .filter(finding -> !text(finding, "code").equals("missing-nodes") || nodes == 0)
                 .forEach(finding -> problems.add(text(finding, "what")));
+        return status.build();
     }
 
     private void checkBackgroundWork(String url) {
         var consumers = ConsumersView.newBuilder();
         ManagementClient.read(node.ask(url, "/consumers"), consumers);
         for (var consumer : consumers.getConsumersList())
-            if (!consumer.getStopped().isEmpty() || consumer.getHeldCount() > 0 && !Purger.isName(consumer.getName()))
+            if (!consumer.getStopped().isEmpty()
+                    || consumer.getHeldList().stream().anyMatch(held -> held.getAttempts() > 0)
+                            && !Purger.isName(consumer.getName()))
                 problems.add(
                         "Events wait because the consumer " + consumer.getName() + " has failed: see parvi consumers.");
         var top = Top.newBuilder();

@@ -47,6 +47,8 @@ final class BundleCommand implements Runnable {
         try {
             delete(to);
             for (var part : PARTS) if (Files.exists(home.resolve(part))) copy(home.resolve(part), to.resolve(part));
+            // Under this name, a node that is started without entities does not serve them.
+            if (Files.exists(home.resolve("samples"))) copy(home.resolve("samples"), to.resolve("training"));
             Files.setPosixFilePermissions(to, PosixFilePermissions.fromString("rwxr-xr-x"));
         } catch (IOException failure) {
             throw StartFailure.of(StartFailure.Exit.MACHINE, to + " cannot be written: " + failure + ".");

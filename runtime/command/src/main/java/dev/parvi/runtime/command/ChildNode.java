@@ -39,12 +39,15 @@ final class ChildNode {
     }
 
     /** Starts the process. It drains when this process ends, because its standard input is then closed. */
-    static ChildNode start(int number, List<String> arguments, Path data) {
+    static ChildNode start(int number, int count, List<String> arguments, Path data) {
         try {
             var logs = Files.createDirectories(data.resolve("logs"));
             var log = logs.resolve("node-" + number + ".log");
             var command = new ArrayList<String>();
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            // With less than a core, the optimising compiler would take most of it for minutes. Later options override
+            // this one.
+            if (count > Runtime.getRuntime().availableProcessors()) command.add("-XX:TieredStopAtLevel=1");
             command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
             command.addAll(List.of("-Dparvi.terminal=false", "-cp", System.getProperty("java.class.path")));
             command.add(Parvi.class.getName());

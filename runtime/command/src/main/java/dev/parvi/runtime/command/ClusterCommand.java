@@ -76,7 +76,7 @@ final class ClusterCommand implements Callable<Integer> {
         Runtime.getRuntime().addShutdownHook(new Thread(this::stopAllAndHalt, "parvi-stop"));
         try {
             for (int number = 1; number <= nodes; number++) {
-                children.add(ChildNode.start(number, arguments(number, settings.data()), settings.data()));
+                children.add(ChildNode.start(number, nodes, arguments(number, settings.data()), settings.data()));
             }
             var out = spec.commandLine().getOut();
             for (var child : children) {

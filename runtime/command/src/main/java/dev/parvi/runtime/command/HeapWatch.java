@@ -43,6 +43,8 @@ final class HeapWatch {
     private HeapWatch() {}
 
     static void start() {
+        // Has no effect but to initialize the classes behind halt(), which needs memory.
+        Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
         Thread.setDefaultUncaughtExceptionHandler(HeapWatch::report);
         var sentinel = new SoftReference<>(new Object());
         Daemons.of("parvi-heap", () -> watch(sentinel)).start();
@@ -51,6 +53,7 @@ final class HeapWatch {
     /** The logger is not a constant, because a command sets up the log only later. */
     private static void report(Thread thread, Throwable failure) {
         try {
+            if (failure instanceof OutOfMemoryError && !hasRoom(SHARE_AFTER_ERROR)) terminate();
             LoggerFactory.getLogger(HeapWatch.class).error("the thread {} has ended", thread.getName(), failure);
         } catch (OutOfMemoryError full) {
             terminate();

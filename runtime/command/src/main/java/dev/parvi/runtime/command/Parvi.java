@@ -38,27 +38,22 @@ import picocli.CommandLine.ParseResult;
         description = "Durable, event-sourced entities for the JVM, on your own machines.",
         synopsisHeading = "",
         customSynopsis = {"Usage: parvi COMMAND [OPTIONS]", ""},
-        commandListHeading = "%nCommands:%n",
+        commandListHeading = "",
         optionListHeading = "%nOptions:%n",
         mixinStandardHelpOptions = true,
         versionProvider = Parvi.Version.class,
         subcommands = {
             NewCommand.class,
+            DevCommand.class,
+            OpenApiCommand.class,
+            ProtoCommand.class,
+            VerifyCommand.class,
             BundleCommand.class,
             RunCommand.class,
             ClusterCommand.class,
             ConfigCommand.class,
-            OpenApiCommand.class,
-            ProtoCommand.class,
-            BackupCommand.class,
-            RestoreCommand.class,
-            FollowCommand.class,
-            PromoteCommand.class,
-            ExportCommand.class,
-            ImportCommand.class,
-            VerifyCommand.class,
-            LostCommand.class,
-            DeleteAgainCommand.class,
+            StoreCommand.class,
+            TokenCommand.class,
             CheckCommand.class,
             ExplainCommand.class,
             TopCommand.class,
@@ -66,10 +61,15 @@ import picocli.CommandLine.ParseResult;
             ConsumersCommand.class,
             RetentionCommand.class,
             HistoryCommand.class,
-            StoreCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
+            LostCommand.class,
+            DeleteAgainCommand.class,
+            FollowCommand.class,
+            PromoteCommand.class,
+            ExportCommand.class,
+            ImportCommand.class,
             InspectCommand.class,
-            TokenCommand.class,
-            DevCommand.class,
             VersionCommand.class
         },
         footer = {
@@ -134,8 +134,11 @@ public final class Parvi {
     }
 
     private static CommandLine commandLine(Object main) {
-        return new CommandLine(main)
-                .registerConverter(Path.class, PathArguments::convert)
+        var line = new CommandLine(main);
+        if (main instanceof Parvi)
+            line.getHelpSectionMap()
+                    .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandGroups());
+        return line.registerConverter(Path.class, PathArguments::convert)
                 .setUsageHelpWidth(100)
                 .setUsageHelpAutoWidth(false)
                 .setExecutionStrategy(Parvi::runAndCheck)

@@ -16,6 +16,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -44,6 +45,8 @@ import picocli.CommandLine.Option;
             "  parvi run --set parvi.sharding.passivate-after=1m"
         })
 final class RunCommand implements Callable<Integer> {
+    private static final int TRAINED_PROCESSES = 200;
+
     @Mixin
     private NodeOptions options = new NodeOptions();
 
@@ -53,7 +56,7 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--stop-when-ready",
             hidden = true,
-            description = "Serve one request and stop, to record the classes that a start needs.")
+            description = "Serve a few requests and stop, to record the classes that a start needs.")
     private boolean stopWhenReady;
 
     @CommandLine.Spec
@@ -92,7 +95,8 @@ final class RunCommand implements Callable<Integer> {
         try {
             node.awaitReady();
             announce(node, layers);
-            if (stopWhenReady) return serveOne(node);
+            if (stopWhenReady)
+                return serveFew(node, !NodeSettings.warmUp(layers.effective()).isZero());
             node.awaitTermination().ifPresent(failure -> {
                 throw failure;
             });
@@ -128,13 +132,23 @@ final class RunCommand implements Callable<Integer> {
         thread.start();
     }
 
-    private static int serveOne(Node node) {
-        var url = node.clientUrl() + "/" + node.shownTypes().get(0) + "/first";
+    /** A long training, which has a warm-up, also runs processes of the samples. */
+    private static int serveFew(Node node, boolean isLong) {
+        send(node.clientUrl() + "/" + node.shownTypes().get(0) + "/first", "");
+        for (var n = 0; n < TRAINED_PROCESSES && isLong && node.shownTypes().contains("wire"); n++) {
+            send(node.clientUrl() + "/account/a" + n + "/deposit", "{\"amount\": 1}");
+            send(node.clientUrl() + "/wire/w" + n + "/run", "{\"from\": \"a" + n + "\", \"to\": \"b\", \"amount\": 1}");
+        }
+        return StartFailure.Exit.OK.code();
+    }
+
+    private static void send(String url, String body) {
         try {
             var connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
+            connection.setDoOutput(!body.isEmpty());
+            if (!body.isEmpty()) connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
             connection.getResponseCode();
             connection.disconnect();
-            return StartFailure.Exit.OK.code();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

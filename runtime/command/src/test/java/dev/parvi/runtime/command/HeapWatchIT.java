@@ -35,14 +35,14 @@ class HeapWatchIT {
 
     @Test
     void the_process_ends_if_a_thread_dies_while_the_heap_is_full() throws InterruptedException {
-        var options = List.of("-Xmx64m", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"));
+        var options = List.of("-Xmx8m", "-cp", System.getProperty("java.class.path"));
         try (var child = ChildJvm.start(folder, options, DyingThread.class)) {
             assertThat(child.awaitExit(WAIT_MAX)).isEqualTo(StartFailure.Exit.MACHINE.code());
             assertThat(child.out()).contains("the heap is full");
         }
     }
 
-    /** A thread fills the heap and dies of it. All memory is then released at once. */
+    /** A thread fills the heap to its last byte, and dies of it. All memory is then released at once. */
     static final class DyingThread {
         private static Object[] taken = {};
 
@@ -50,7 +50,13 @@ class HeapWatchIT {
             HeapWatch.start();
             var none = taken;
             var thread = new Thread(() -> {
-                while (true) taken = new Object[] {taken};
+                for (var failures = 0; ; failures++) {
+                    try {
+                        while (true) taken = new Object[] {taken};
+                    } catch (OutOfMemoryError full) {
+                        if (failures == 3) throw full;
+                    }
+                }
             });
             thread.start();
             thread.join();

@@ -30,7 +30,9 @@ class ParviTest {
                         "dev ",
                         "version ",
                         "Examples:",
-                        "Exit codes:");
+                        "Exit codes:")
+                .containsSubsequence(
+                        "Develop:", "  new ", "Operate:", "  check ", "Back up and restore:", "  restore ");
         assertThat(out.toString().lines()).allMatch(line -> line.length() <= 100);
     }
 

@@ -44,12 +44,15 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  parvi import backup.parvi --store postgres://parvi@db/parvi",
-            "  gunzip <backup.gz | parvi import - --data ./restored",
+            "  parvi import backup.gz --data ./restored",
             "  parvi import --from-journal cassandra://10.0.0.1:9042/pekko --type cart \\",
             "    --entities ./carts                        the folder with your JournalMapping"
         })
 public final class ImportCommand extends TransferCommand {
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "The file to read; - for standard input.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "The file to read, also with gzip; - for standard input.")
     private @Nullable String file;
 
     @Option(

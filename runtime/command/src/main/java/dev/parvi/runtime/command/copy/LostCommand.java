@@ -45,6 +45,7 @@ import picocli.CommandLine.Option;
             "  lost      this store lacks the command",
             "  repeated  this store has since accepted the same request with the same key, or another deletion",
             "  unknown   events that would show it are purged or damaged",
+            "  differs   a process has since ended with another status or result",
             "",
             "Exit code 0: no command from outside is lost or unknown, 6: otherwise.",
             "",

@@ -4,7 +4,9 @@ import dev.parvi.core.inspection.LostCommands;
 import dev.parvi.core.inspection.LostCommands.Missing;
 import dev.parvi.core.inspection.LostSteps;
 import dev.parvi.core.inspection.LostSteps.Step;
+import dev.parvi.core.inspection.OtherEnd;
 import dev.parvi.entity.Origin;
+import dev.parvi.persistence.EventStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,12 +76,12 @@ final class LostList implements LostCommands.Listener {
         for (var command : inOrderOfEntities()) {
             if (!command.isFromOutside()) continue;
             report.print(command, 0);
-            printAfter(Event.of(command));
+            printAfter(Event.of(command), stores.current());
         }
         causes.forEach((event, cause) -> {
             if (byEvent.containsKey(event)) return;
             report.printCause(cause, search.isKept(cause));
-            printAfter(List.of(event));
+            printAfter(List.of(event), stores.current());
         });
     }
 
@@ -102,7 +104,7 @@ final class LostList implements LostCommands.Listener {
     }
 
     /** A process can be too long for recursion. */
-    private void printAfter(List<Event> events) {
+    private void printAfter(List<Event> events, EventStore current) {
         var open = new ArrayDeque<Line>();
         follow(events, 1, open);
         while (!open.isEmpty()) {
@@ -110,6 +112,7 @@ final class LostList implements LostCommands.Listener {
             // The commands with which a process stores its progress mean nothing to an operator.
             var isShown = !line.command.last().getMethod().startsWith(".");
             if (isShown) report.print(line.command, line.depth);
+            OtherEnd.of(line.command, current).ifPresent(end -> report.print(end, line.depth));
             follow(Event.of(line.command), line.depth + (isShown ? 1 : 0), open);
         }
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.Value;
 import dev.parvi.core.inspection.LostCommands.Missing;
 import dev.parvi.core.inspection.LostCommands.Status;
 import dev.parvi.core.inspection.LostSteps.Step;
+import dev.parvi.core.inspection.OtherEnd;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Origin;
@@ -47,6 +48,7 @@ final class LostReport {
     private final Map<Status, Long> counts = new EnumMap<>(Status.class);
     private long otherKeys;
     private long lostSteps;
+    private long otherEnds;
     private boolean hasPrinted;
 
     LostReport(PrintWriter out, boolean isJson, List<Entity<?, ?>> known, ProgressLine progress) {
@@ -108,6 +110,21 @@ final class LostReport {
         }
     }
 
+    synchronized void print(OtherEnd end, int depth) {
+        otherEnds++;
+        if (isJson)
+            print(Json.object(fields -> {
+                fields.writeStringField("status", "differs");
+                fields.writeStringField("entity", end.entity());
+                fields.writeStringField("before", end.before().name());
+                fields.writeStringField("now", end.now().name());
+                fields.writeNumberField("depth", depth);
+            }));
+        else
+            print(INDENT.repeat(Math.min(depth, INDENTS_MAX)) + "differs: " + end.entity() + " was " + end.before()
+                    + ", and is now " + end.now() + (end.before() == end.now() ? " with another result" : ""));
+    }
+
     /** Introduces what has followed from an event that is not listed. */
     void printCause(Origin.Event cause, boolean isKept) {
         if (!isJson)
@@ -162,6 +179,9 @@ final class LostReport {
         if (lostSteps > 0)
             warnings.add("Steps that have not run again with their keys: " + lostSteps
                     + ". If they are still listed when the consumers have caught up, undo them in the other system.");
+        if (otherEnds > 0)
+            warnings.add("Processes that have now ended differently: " + otherEnds
+                    + ". Their callers know the first end: see parvi processes ENTITY for what each has done since.");
         return warnings;
     }
 

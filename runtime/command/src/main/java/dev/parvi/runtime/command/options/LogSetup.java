@@ -58,6 +58,9 @@ public final class LogSetup {
         if (System.getProperty("logback.configurationFile") != null) return;
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) return;
         context.reset();
+        var needless = new NeedlessLines();
+        needless.start();
+        context.addTurboFilter(needless);
         var repeated = new RepeatedLines();
         repeated.setContext(context);
         repeated.start();

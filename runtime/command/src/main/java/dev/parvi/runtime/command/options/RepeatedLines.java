@@ -19,12 +19,12 @@ import org.slf4j.helpers.MessageFormatter;
  * the input of a client, so one format has only a few kinds a minute, and its further warnings are counted together.
  */
 final class RepeatedLines extends TurboFilter {
-    private static final String SUMMARY = "{} similar messages were suppressed: {}";
+    private static final String SUMMARY = "{} similar messages were suppressed, the last: {}";
     private static final Pattern NUMBER = Pattern.compile("\\d+");
     private static final int KINDS_MAX = 1_000;
     private static final int KINDS_OF_FORMAT_MAX = 10;
 
-    private final Map<Kind, AtomicLong> suppressed = new ConcurrentHashMap<>();
+    private final Map<Kind, Suppressed> suppressed = new ConcurrentHashMap<>();
     private final Map<Kind, AtomicLong> kindsOfFormat = new ConcurrentHashMap<>();
 
     @Override
@@ -50,14 +50,15 @@ final class RepeatedLines extends TurboFilter {
                 || !level.isGreaterOrEqual(logger.getEffectiveLevel())) return FilterReply.NEUTRAL;
         var message = MessageFormatter.arrayFormat(format, parameters);
         var cause = failure == null ? message.getThrowable() : failure;
-        var kind = Kind.of(logger, level, message.getMessage() + (cause == null ? "" : ": " + cause));
+        var text = message.getMessage() + (cause == null ? "" : ": " + cause);
+        var kind = Kind.of(logger, level, text);
         if (!suppressed.containsKey(kind)) {
             var formatKind = Kind.of(logger, level, format);
             if (level == Level.WARN && !hasRoom(formatKind)) kind = formatKind;
-            else if (suppressed.size() >= KINDS_MAX || suppressed.putIfAbsent(kind, new AtomicLong()) == null)
+            else if (suppressed.size() >= KINDS_MAX || suppressed.putIfAbsent(kind, new Suppressed(0, text)) == null)
                 return FilterReply.NEUTRAL;
         }
-        suppressed.computeIfAbsent(kind, first -> new AtomicLong()).incrementAndGet();
+        suppressed.merge(kind, new Suppressed(1, text), (before, next) -> new Suppressed(before.count + 1, text));
         return FilterReply.DENY;
     }
 
@@ -72,10 +73,12 @@ final class RepeatedLines extends TurboFilter {
     void summarize() {
         kindsOfFormat.clear();
         for (var kind : suppressed.keySet()) {
-            var count = suppressed.remove(kind).get();
-            if (count > 0) kind.logger().atLevel(kind.slf4jLevel()).log(SUMMARY, count, kind.text());
+            var lines = suppressed.remove(kind);
+            if (lines.count > 0) kind.logger().atLevel(kind.slf4jLevel()).log(SUMMARY, lines.count, lines.last);
         }
     }
+
+    private record Suppressed(long count, String last) {}
 
     private record Kind(Logger logger, Level level, String text) {
         static Kind of(Logger logger, Level level, String text) {

@@ -3,6 +3,7 @@ ARG JRE=eclipse-temurin:25-jre
 FROM ${JRE}
 RUN mkdir -m 1777 /data
 COPY @build@/parvi-runtime/ /opt/parvi/
+RUN /opt/parvi/bin/parvi train
 COPY @jars@/lib/ /entities/lib/
 COPY @jars@/*.jar /entities/
 ENV PATH=/opt/parvi/bin:${PATH}

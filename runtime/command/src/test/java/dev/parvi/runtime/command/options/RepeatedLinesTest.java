@@ -34,7 +34,9 @@ class RepeatedLinesTest {
         log.warn("slow: {} took {} s", "account/6", 6);
 
         assertThat(written())
-                .endsWith("4 similar messages were suppressed: slow: account/# took # s", "slow: account/6 took 6 s");
+                .endsWith(
+                        "4 similar messages were suppressed, the last: slow: account/4 took 4 s",
+                        "slow: account/6 took 6 s");
     }
 
     @Test
@@ -65,7 +67,8 @@ class RepeatedLinesTest {
         filter.summarize();
         log.warn("slow: {}", "b");
 
-        assertThat(written()).endsWith("1990 similar messages were suppressed: slow: {}", "slow: b");
+        assertThat(written())
+                .endsWith("1990 similar messages were suppressed, the last: slow: " + "a".repeat(1_999), "slow: b");
     }
 
     @Test

@@ -1,0 +1,108 @@
+package dev.parvi.runtime.risks;
+
+import dev.parvi.core.removal.Copies;
+import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.EntityType;
+import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.metrics.NodeMetrics;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.RiskKind;
+import dev.parvi.protobuf.NodeName;
+import dev.parvi.protobuf.NodeRisks;
+import dev.parvi.protobuf.Risk;
+import dev.parvi.protobuf.RiskReport;
+import dev.parvi.runtime.management.NodeComponents;
+import dev.parvi.runtime.management.RecentResult;
+import dev.parvi.sharding.explain.Explainer;
+import dev.parvi.tasks.Daemons;
+import dev.parvi.tasks.PeriodicTask;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the tests, for the management port and regularly for the metric. A test that hangs keeps one thread, and is not started again. Thread-safe. */
+public final class RiskWatch {
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
+
+    /** Shorter than the time for which another node waits. */
+    private static final Duration LOCAL_MAX = Duration.ofMillis(1_500);
+
+    private static final Duration STORE_MAX = Duration.ofSeconds(10);
+    private static final Executor THREADS =
+            work -> Daemons.of("parvi-risks", work).start();
+
+    private final RiskSettings settings;
+    private final LocalRisks local;
+    private final RecentResult<NodeRisks> ofNode;
+    private final RecentResult<List<Risk>> ofStore;
+    private final Explainer explainer;
+    private volatile RiskReport latest = RiskReport.getDefaultInstance();
+
+    /** Starts to answer the questions of other nodes. */
+    public RiskWatch(
+            NodeComponents node,
+            NodeName self,
+            HttpSettings http,
+            RiskSettings settings,
+            List<EntityType<?, ?>> types) {
+        this.settings = settings;
+        this.local = new LocalRisks(node, http, settings, types);
+        this.ofNode = new RecentResult<>(() -> CompletableFuture.supplyAsync(local::all, THREADS));
+        this.ofStore = new RecentResult<>(() -> CompletableFuture.supplyAsync(() -> test(node.store()), THREADS));
+        this.explainer = node.entities().explainer(self, this::ofThisNode);
+    }
+
+    public Explainer explainer() {
+        return explainer;
+    }
+
+    private static List<Risk> test(EventStore store) {
+        var risks = new ArrayList<>(store.risks());
+        risks.addAll(ClusterRisks.ofCopies(Copies.read(new StoreAdapter(store)).join(), System.currentTimeMillis()));
+        return risks;
+    }
+
+    private CompletableFuture<NodeRisks> ofThisNode() {
+        return ofNode.current()
+                .copy()
+                .orTimeout(LOCAL_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((all, failure) -> failure == null ? all.toBuilder() : local.withoutWaiting())
+                .thenApply(
+                        risks -> risks.setTimeMillis(System.currentTimeMillis()).build());
+    }
+
+    /** Tests everything now. Blocks for some seconds at most. */
+    public RiskReport test() {
+        var store = ofStore.current()
+                .copy()
+                .orTimeout(STORE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure ->
+                        List.of(RiskKind.UNCHECKED.found("the store did not answer", "Ask again when it does.")));
+        var asked = System.currentTimeMillis();
+        var answers = explainer.risks().join();
+        var risks = new ArrayList<>(ClusterRisks.of(answers, asked, System.currentTimeMillis(), settings.nodes()));
+        risks.addAll(store.join());
+        var report = ClusterRisks.report(risks, settings.accepted());
+        latest = report;
+        var open = open().stream().map(Risk::getName).toList();
+        for (var kind : RiskKind.values()) NodeMetrics.showRisk(kind.text(), open.contains(kind.text()));
+        return report;
+    }
+
+    /** Returns the risks of the last test that are not accepted. */
+    public List<Risk> open() {
+        return latest.getChecksList().stream()
+                .filter(risk -> !risk.getRemedy().isEmpty() && !risk.getAccepted())
+                .toList();
+    }
+
+    /** Repeats the tests until the result is closed. */
+    public PeriodicTask start() {
+        return PeriodicTask.every(INTERVAL, "risks", () -> {
+            var unused = test();
+        });
+    }
+}

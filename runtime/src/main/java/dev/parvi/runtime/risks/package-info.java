@@ -1,0 +1,9 @@
+/**
+ * Tests the conditions under which the guarantees hold. Each node tests what only it can see, in {@link dev.parvi.runtime.risks.LocalRisks}. Any node
+ * collects these results, tests the store, and compares the nodes in {@link dev.parvi.runtime.risks.ClusterRisks}. A test that cannot run is a
+ * risk itself.
+ */
+@NullMarked
+package dev.parvi.runtime.risks;
+
+import org.jspecify.annotations.NullMarked;

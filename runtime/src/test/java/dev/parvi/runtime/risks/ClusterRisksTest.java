@@ -1,0 +1,32 @@
+package dev.parvi.runtime.risks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.parvi.core.removal.Copies;
+import dev.parvi.protobuf.CopyTimes;
+import dev.parvi.protobuf.Top;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+final class ClusterRisksTest {
+    @Test
+    void a_copy_is_a_risk_if_it_is_old_or_has_no_cut() {
+        var copies = CopyTimes.newBuilder()
+                .putAllMillis(Map.of("backup:fresh", 999_000L, "backup:new", 999_000L, "standby:old", 1_000L))
+                .putWithoutCut("backup:new", true);
+
+        assertThat(ClusterRisks.ofCopies(new Copies(1, copies.build()), 1_000_000))
+                .extracting(risk -> risk.getRemedy().isEmpty())
+                .containsExactly(true, false, false);
+    }
+
+    @Test
+    void a_silent_node_and_one_of_an_earlier_release_are_unchecked() {
+        var answers = Top.newBuilder().addSilent("pekko://parvi@a:1");
+        answers.addNodesBuilder().getNodeBuilder().setAddress("pekko://parvi@b:1");
+
+        assertThat(ClusterRisks.of(answers.build(), 0, 0, 3).get(0).getWhat()).startsWith("a:1, b:1 did not answer");
+    }
+}
