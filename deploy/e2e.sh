@@ -3,7 +3,8 @@
 # its pods under a load that checks acknowledged commands. Prints a table. Requires kubectl and an image that the machines can pull.
 #   deploy/e2e.sh [--context NAME] [--image NAME] [--manifest FILE] [--keep]
 # With --values, the manifest has only what the chart needs, and Helm installs it. --tls names the secret of the client port.
-#   deploy/e2e.sh --image NAME:TAG --manifest FILE --values FILE [--tls SECRET] [--autoscale]
+# --restore moves the service from the backup of the values to an empty store.
+#   deploy/e2e.sh --image NAME:TAG --manifest FILE --values FILE [--tls SECRET] [--restore STORE] [--autoscale]
 # Or, as root, with a service from parvi new on a Kubernetes from packages, which exists only during the test:
 #   deploy/e2e.sh --local postgres|cassandra [--autoscale]
 # shellcheck disable=SC2317 # Functions are called by a trap and by row.
@@ -16,6 +17,7 @@ manifest=manifests/small.yaml
 image=
 values=
 tls=
+empty_store=
 keep=false
 autoscale=false
 while [ $# -gt 0 ]; do
@@ -26,9 +28,10 @@ while [ $# -gt 0 ]; do
     --manifest) manifest=$2; shift 2 ;;
     --values) values=$2; shift 2 ;;
     --tls) tls=$2; shift 2 ;;
+    --restore) empty_store=$2; shift 2 ;;
     --autoscale) autoscale=true; shift ;;
     --keep) keep=true; shift ;;
-    *) sed -n '2,8s/^# \?//p' e2e.sh >&2; exit 2 ;;
+    *) sed -n '2,9s/^# \?//p' e2e.sh >&2; exit 2 ;;
   esac
 done
 [ -n "$image" ] || image=$(sed -n 's/^ *image: "\(parvi:.*\)"$/\1/p' "$manifest" | head -n 1)
@@ -118,6 +121,16 @@ upgrade() { h upgrade parvi helm/parvi --reuse-values --timeout=10m "$@"; }
 roll() {
   if [ -n "$values" ]; then upgrade --set verify.enabled=true --set-string podAnnotations.rolled=1; else k rollout restart statefulset/parvi; fi
 }
+# The last cut of the stopping nodes has every acknowledged deposit. The chart must refuse to continue with another store.
+restore() {
+  local backup
+  backup=$(k get configmap parvi --output 'jsonpath={.data.parvi\.conf}' | sed -n 's/^parvi.backup.to = "\(.*\)"$/\1/p')
+  k scale statefulset/parvi --replicas=0 && k wait pod --selector=app.kubernetes.io/name=parvi --for=delete --timeout=5m &&
+    upgrade --set-json "store.url=\"$empty_store\"" --set "restore.from=$backup" --wait --wait-for-jobs &&
+    k logs job/parvi-restore >&2 &&
+    ! upgrade --set restore.from=,store.url=postgres://other/store --no-hooks 2>/dev/null &&
+    upgrade --set restore.from= --no-hooks && await_pods 3
+}
 scale() {
   if [ -n "$values" ]; then upgrade --set "replicas=$1" --no-hooks; else k scale statefulset/parvi --replicas="$1"; fi
   await_pods "$1"
@@ -127,7 +140,7 @@ await_pods() {
     k wait statefulset/parvi --for="jsonpath={.status.readyReplicas}=$1" --timeout=10m
 }
 # The command is on the path of the image, and a pod has the settings for it.
-check() { h test parvi --timeout=5m && k exec parvi-0 -- parvi verify --config /etc/parvi/parvi.conf; }
+check() { h test parvi --timeout=5m && k delete pod parvi-test && k exec parvi-0 -- parvi verify --config /etc/parvi/parvi.conf; }
 leftovers() { k get jobs,pods,statefulsets,configmaps --selector=app.kubernetes.io/instance=parvi --output name; }
 uninstall() {
   local end=$((SECONDS + 180))
@@ -157,6 +170,7 @@ else
   printf '%-14s skipped: there is one machine\n' "drain a node"
 fi
 row roll 20 no roll
+[ -z "$empty_store" ] || row restore 20 yes restore
 if $autoscale; then
   # The values have the autoscaler, for 3 to 4 pods.
   row "load rises" 100000 no await_pods 4

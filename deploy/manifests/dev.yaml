@@ -160,7 +160,7 @@ spec:
         app.kubernetes.io/version: "0.1.0-SNAPSHOT"
       annotations:
         # Changed settings restart the pods. The number of nodes does so only above five, because common timeouts depend on it then.
-        parvi.dev/settings: 97854577e93ad557
+        parvi.dev/settings: "97854577e93ad557"
     spec:
       serviceAccountName: parvi
       automountServiceAccountToken: false

@@ -190,7 +190,7 @@ spec:
         app.kubernetes.io/version: "0.1.0-SNAPSHOT"
       annotations:
         # Changed settings restart the pods. The number of nodes does so only above five, because common timeouts depend on it then.
-        parvi.dev/settings: b222a4e584d0233c
+        parvi.dev/settings: "b222a4e584d0233c"
     spec:
       serviceAccountName: parvi
       automountServiceAccountToken: false

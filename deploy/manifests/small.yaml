@@ -326,7 +326,7 @@ spec:
         app.kubernetes.io/version: "0.1.0-SNAPSHOT"
       annotations:
         # Changed settings restart the pods. The number of nodes does so only above five, because common timeouts depend on it then.
-        parvi.dev/settings: 80a48661ef5d9ba9
+        parvi.dev/settings: "80a48661ef5d9ba9"
     spec:
       serviceAccountName: parvi
       automountServiceAccountToken: false

@@ -44,6 +44,13 @@ backup:
   # The volume at /backup, which all pods must be able to write, such as {persistentVolumeClaim: {claimName: backup}}.
   volume: {}
 
+# Restores a backup into the store, which must be empty, with the volume and the S3 values of backup. No node runs while from is set.
+restore:
+  # A location, like backup.to.
+  from: ""
+  # A time, such as 2027-01-05T10:41:00Z. Empty: the last cut.
+  at: ""
+
 serviceAccount:
   # Such as eks.amazonaws.com/role-arn, for a role that may use the bucket of the backup.
   annotations: {}
@@ -117,6 +124,8 @@ route:
   # Such as [{name: public, namespace: gateway}].
   parentRefs: []
   hostnames: []
+  # Whether the route lifts the gateway's time limit, which would end streams. Turn it off for gateways that refuse timeouts, such as GKE's.
+  timeouts: true
 
 # Secrets with tls.key, tls.crt and ca.crt, as created by cert-manager. The values may name the same one. Stop all nodes before you set or
 # remove a value, because nodes with and without TLS cannot communicate.
@@ -144,6 +153,8 @@ test:
   # A key of a secret with an operator's token for helm test, such as {name: parvi-test, key: token}. Without it, the test of nodes with
   # sign-in only checks that both ports respond.
   token: {}
+  # Whether the test fails if parvi check --risks finds a risk that is not accepted. It prints them in either case.
+  failOnRisks: false
 
 # The maximum number of seconds for a node to hand over its entities and leave the cluster.
 terminationGracePeriodSeconds: 120

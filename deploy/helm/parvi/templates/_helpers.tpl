@@ -1,7 +1,7 @@
 {{/* helm upgrade --reuse-values has only the values of the former chart. Each template that needs them begins by adding the newer ones that have parts. */}}
 {{- define "parvi.complete" -}}
 {{- $backup := dict "to" "" "keep" "" "s3" (dict "endpoint" "" "region" "") }}
-{{- $_ := merge .Values (dict "backup" $backup "serviceAccount" dict "verify" dict "signIn" dict "env" dict "ingress" dict "route" dict "test" dict "affinity" dict) }}
+{{- $_ := merge .Values (dict "backup" $backup "restore" dict "serviceAccount" dict "verify" dict "signIn" dict "env" dict "ingress" dict "route" dict "test" dict "affinity" dict) }}
 {{- end }}
 
 {{- define "parvi.selector" -}}
@@ -31,14 +31,26 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if regexMatch "://[^/:]*:[^?]*@|://[^/:]*:[^/]*@|password=" .Values.store.url }}
 {{- fail "store.url contains a password, which would be in a ConfigMap and in the arguments of jobs: pass PARVI_PERSISTENCE_POSTGRES_PASSWORD in store.secrets." }}
 {{- end }}
-{{- if and .Values.store.url .Values.cassandra.enabled }}
+{{- if and .Values.store.url .Values.cassandra.enabled (not (contains (printf "//%s-cassandra:" .Release.Name) .Values.store.url)) }}
 {{- fail (printf "cassandra.enabled is true, but store.url is %s: the Cassandra would not be used. Set only one of them." .Values.store.url) }}
 {{- end }}
-{{- if not (regexMatch "^$|^s3://[\\w.-]+(/[^?]*)?$|^/backup(/|$)" .Values.backup.to) }}
-{{- fail "backup.to must be s3://BUCKET/PATH without credentials, or /backup or a folder in it." }}
+{{- range $name, $place := dict "backup.to" .Values.backup.to "restore.from" (.Values.restore.from | default "") }}
+{{- if not (regexMatch "^$|^s3://[\\w.-]+(/[^?]*)?$|^/backup(/|$)" $place) }}
+{{- fail (printf "%s must be s3://BUCKET/PATH without credentials, or /backup or a folder in it." $name) }}
 {{- end }}
-{{- if and (hasPrefix "/" .Values.backup.to) (not .Values.backup.volume) }}
-{{- fail "backup.to is a folder, but backup.volume is empty: the pods would have no place for the backup." }}
+{{- if and (hasPrefix "/" $place) (not $.Values.backup.volume) }}
+{{- fail (printf "%s is a folder, but backup.volume is empty: the pods would have no such folder." $name) }}
+{{- end }}
+{{- end }}
+{{- if and .Values.restore.at (not .Values.restore.from) }}
+{{- fail "restore.at is set, but restore.from is empty: set both for a restore, and empty both after it." }}
+{{- end }}
+{{- /* After an upgrade that has failed, Helm reuses the values from before it, with the old store. */}}
+{{- with and .Release.IsUpgrade (not .Values.restore.from) (lookup "batch/v1" "Job" .Release.Namespace (printf "%s-restore" .Release.Name)) }}
+{{- $store := get .metadata.annotations "parvi.dev/store" }}
+{{- if or (not .status.succeeded) (ne $store (include "parvi.store" $)) }}
+{{- fail (printf "The job %s has not succeeded, or store.url is not its target, %s: the nodes would serve another store than the restored one. Repeat the restore, or delete the job." .metadata.name $store) }}
+{{- end }}
 {{- end }}
 {{- if not (regexMatch "^$|^https?://[^@?#]+$" .Values.backup.s3.endpoint) }}
 {{- fail "backup.s3.endpoint must be a URL such as https://s3.example.org:9000; credentials belong in backup.s3.secret." }}
@@ -52,11 +64,10 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if and (include "parvi.embedded" .) (gt (int .Values.replicas) 1) }}
 {{- fail (printf "replicas is %d, but store.url is empty: the embedded store is on the volume of one pod. Set store.url, or replicas to 1." (int .Values.replicas)) }}
 {{- end }}
-{{- if and (include "parvi.embedded" .) .Values.autoscaling.enabled }}
-{{- fail "autoscaling.enabled needs store.url: the embedded store is on the volume of one pod." }}
+{{- range $name, $isSet := dict "autoscaling.enabled" .Values.autoscaling.enabled "verify.enabled" .Values.verify.enabled "restore.from" .Values.restore.from }}
+{{- if and $isSet (include "parvi.embedded" $) }}
+{{- fail (printf "%s needs store.url: the embedded store is on the volume of one pod." $name) }}
 {{- end }}
-{{- if and (include "parvi.embedded" .) .Values.verify.enabled }}
-{{- fail "verify.enabled needs store.url: the embedded store is on the volume of one pod." }}
 {{- end }}
 {{- if and .Values.autoscaling.enabled (lt (int .Values.autoscaling.max) (int .Values.replicas)) }}
 {{- fail "autoscaling.max is less than replicas." }}
@@ -307,7 +318,7 @@ capabilities:
 {{- end }}
 {{- end }}
 
-{{/* The pod of a job that runs one command on the store. Parameters: root, name, command, restartPolicy, memory, entities (a volume). */}}
+{{/* The pod of a job that runs one command on the store. Parameters: root, name, command, restartPolicy, memory, volumes (by the name of their folder), envFrom (a secret). */}}
 {{- define "parvi.jobPod" -}}
 {{ include "parvi.shortLivedPod" .root }}
 serviceAccountName: {{ .root.Release.Name }}
@@ -320,6 +331,11 @@ containers:
       {{- include "parvi.storeArguments" .root | nindent 6 }}
     {{- with include "parvi.env" .root }}
     env: {{- trim . | nindent 6 }}
+    {{- end }}
+    {{- with .envFrom }}
+    envFrom:
+      - secretRef:
+          name: {{ . | quote }}
     {{- end }}
     resources:
       requests:
@@ -334,10 +350,12 @@ containers:
       {{- with include "parvi.volumeMounts" .root }}
       {{- trim . | nindent 6 }}
       {{- end }}
-      {{- if .entities }}
-      - name: entities
-        mountPath: /entities
+      {{- range $name, $volume := .volumes }}
+      {{- if $volume }}
+      - name: {{ $name }}
+        mountPath: /{{ $name }}
         readOnly: true
+      {{- end }}
       {{- end }}
 volumes:
   - name: tmp
@@ -345,8 +363,10 @@ volumes:
   {{- with include "parvi.volumes" .root }}
   {{- trim . | nindent 2 }}
   {{- end }}
-  {{- with .entities }}
-  - name: entities
+  {{- range $name, $volume := .volumes }}
+  {{- with $volume }}
+  - name: {{ $name }}
     {{- toYaml . | nindent 4 }}
+  {{- end }}
   {{- end }}
 {{- end }}

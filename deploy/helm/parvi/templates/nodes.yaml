@@ -15,7 +15,10 @@ metadata:
   name: {{ .Release.Name }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
 spec:
-  {{- if not .Values.autoscaling.enabled }}
+  {{- if .Values.restore.from }}
+  # A node would accept commands before the restore begins. No autoscaler changes a zero.
+  replicas: 0
+  {{- else if not .Values.autoscaling.enabled }}
   replicas: {{ .Values.replicas }}
   {{- end }}
   serviceName: {{ .Release.Name }}-nodes
@@ -34,7 +37,7 @@ spec:
       annotations:
         # Changed settings restart the pods. The number of nodes does so only above five, because common timeouts depend on it then.
         {{- $nodes := max 5 (include "parvi.nodes" . | int) | printf "nodes = %d" }}
-        parvi.dev/settings: {{ regexReplaceAll "nodes = .*" (include "parvi.settings" .) $nodes | sha256sum | trunc 16 }}
+        parvi.dev/settings: {{ regexReplaceAll "nodes = .*" (include "parvi.settings" .) $nodes | sha256sum | trunc 16 | quote }}
         {{- with .Values.serviceAccount.annotations }}
         # A pod gets the role of its service account only when it is created.
         parvi.dev/service-account: {{ toJson . | sha256sum | trunc 16 | quote }}

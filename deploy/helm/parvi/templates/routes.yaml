@@ -44,6 +44,8 @@ spec:
     - backendRefs:
         - name: {{ .Release.Name }}
           port: {{ .Values.ports.http }}
+      {{- if dig "timeouts" true .Values.route }}
       # Streams of events stay open, and nodes limit the time of other requests.
       timeouts: {request: 0s}
+      {{- end }}
 {{- end }}

@@ -19,8 +19,8 @@ metadata:
     app.kubernetes.io/instance: {{ .Release.Name }}
   annotations:
     helm.sh/hook: test
-    # Keeps the pod and its log after a failure.
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    # Keeps the pod, so that helm test --logs can print its risks.
+    helm.sh/hook-delete-policy: before-hook-creation
 spec:
   {{- include "parvi.shortLivedPod" . | nindent 2 }}
   restartPolicy: Never
@@ -32,6 +32,7 @@ spec:
         - --node={{ include "parvi.scheme" .Values.tls.management }}://{{ .Release.Name }}-management:{{ .Values.ports.management }}
         - --clients={{ include "parvi.scheme" .Values.tls.clients }}://{{ .Release.Name }}:{{ .Values.ports.http }}
         - --nodes={{ .Values.replicas }}
+        - {{ if .Values.test.failOnRisks }}--risks{{ else }}--show-risks{{ end }}
       {{- with $variables }}
       env: {{- include "parvi.variables" . | trim | nindent 8 }}
       {{- end }}

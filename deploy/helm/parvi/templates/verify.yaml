@@ -1,10 +1,10 @@
 {{- include "parvi.complete" . }}
-{{- if .Values.verify.enabled }}
+{{- if and .Values.verify.enabled (not .Values.restore.from) }}
 {{- $command := list "verify" "--entities" (ternary "/samples" "/entities" .Values.samples) }}
 {{- with .Values.verify.sample }}
 {{- $command = concat $command (list "--sample" (toString .)) }}
 {{- end }}
-{{- $verify := dict "root" . "name" "verify" "command" $command "restartPolicy" "Never" "memory" .Values.resources.memory "entities" .Values.entities }}
+{{- $verify := dict "root" . "name" "verify" "command" $command "restartPolicy" "Never" "memory" .Values.resources.memory "volumes" (dict "entities" .Values.entities) }}
 # Helm runs this job before it changes anything else, and ends the upgrade if the job fails.
 apiVersion: batch/v1
 kind: Job

@@ -106,16 +106,23 @@ record RootFolder(Path folder) {
 
     /** Returns the options of java for an image that is mounted at {@code root}. */
     String options(String root) throws IOException {
+        // Cached adapters are machine code for the processor of the build.
         try (var jars = Files.list(folder.resolve(LIBRARIES))) {
             var classPath = jars.sorted()
                     .map(jar -> root + LIBRARIES + "/" + jar.getFileName())
                     .collect(Collectors.joining(":"));
             return """
                     -XX:+UseCompactObjectHeaders
+                    -XX:+UnlockDiagnosticVMOptions
+                    -XX:-AOTAdapterCaching
                     -XX:MaxRAMPercentage=60
                     -XX:MaxGCPauseMillis=10
                     -XX:MaxTenuringThreshold=0
                     -XX:G1RSetUpdatingPauseTimePercent=90
+                    -XX:FreqInlineSize=100
+                    -XX:InlineSmallCode=800
+                    -XX:Tier3DelayOn=2
+                    -XX:Tier3DelayOff=1
                     --sun-misc-unsafe-memory-access=allow
                     --enable-native-access=ALL-UNNAMED
                     -Dorg.sqlite.lib.path=""" + root + NATIVE + "\n-cp " + classPath + "\n";

@@ -333,10 +333,27 @@ class ChartTest {
         assertThat(pod.at("/spec/containers/0/args"))
                 .map(JsonNode::textValue)
                 .containsExactly(
-                        "check", "--node=https://parvi-management:9080", "--clients=https://parvi:8080", "--nodes=3");
+                        "check",
+                        "--node=https://parvi-management:9080",
+                        "--clients=https://parvi:8080",
+                        "--nodes=3",
+                        "--show-risks");
         assertThat(pod.at("/spec/containers/0/env").findValuesAsText("name"))
                 .contains("PARVI_TOKEN", "PARVI_HTTP_TLS_FOLDER", "PARVI_NODE_MANAGEMENT_TLS_FOLDER");
         assertThat(pod.at("/spec/volumes").findValuesAsText("secretName")).containsExactly("public", "private");
+    }
+
+    @Test
+    void values_make_the_test_fail_on_risks_and_remove_the_timeouts_of_the_route(@TempDir Path folder)
+            throws IOException {
+        var chart = copy(folder, "helm.sh/hook: test", "");
+        assertThat(chart.rendered("small", Map.of("test.failOnRisks", true))).contains("--risks");
+        assertThat(chart.rendered("small", Map.of())).contains("--show-risks").doesNotContain("--risks");
+        var route = new HashMap<String, Object>(Map.of("route.enabled", true, "route.parentRefs[0].name", "public"));
+        route.put("networkPolicy.enabled", false);
+        assertThat(only("HTTPRoute", "small", route).findValues("timeouts")).hasSize(1);
+        route.put("route.timeouts", false);
+        assertThat(only("HTTPRoute", "small", route).findValues("timeouts")).isEmpty();
     }
 
     @Test
@@ -563,6 +580,36 @@ class ChartTest {
     }
 
     @Test
+    void a_restore_reads_the_backup_while_no_node_runs_and_nothing_is_verified() throws IOException {
+        var values = Map.of(
+                "restore.from", "s3://backups/shop",
+                "restore.at", "2027-01-05T10:41:00Z",
+                "backup.s3.region", "eu-central-1",
+                "backup.s3.secret", "parvi-backup",
+                "verify.enabled", true,
+                "autoscaling.enabled", true);
+        assertThat(only("StatefulSet", "small", values).at("/spec/replicas").toString())
+                .isEqualTo("0");
+
+        var jobs = ApiObjects.in(CHART.rendered("small", values)).stream()
+                .filter(object -> object.get("kind").textValue().equals("Job"))
+                .toList();
+        assertThat(jobs)
+                .extracting(
+                        job -> job.at("/spec/template/spec/containers/0/name").textValue())
+                .containsExactly("migrate", "restore");
+        assertThat(ApiObjects.unknownFields(jobs.get(1))).isEmpty();
+        var container = jobs.get(1).at("/spec/template/spec/containers/0");
+        assertThat(container.get("args"))
+                .extracting(JsonNode::textValue)
+                .startsWith("restore", "--from", "s3://backups/shop", "--at", "2027-01-05T10:41:00Z")
+                .contains("parvi.persistence.s3.region=eu-central-1", "cassandra://parvi-cassandra:9042/parvi");
+        assertThat(container.at("/envFrom/0/secretRef/name").textValue()).isEqualTo("parvi-backup");
+        assertThatThrownBy(() -> CHART.rendered("dev", Map.of("restore.from", "s3://backups/shop")))
+                .hasMessageContaining("restore.from needs store.url");
+    }
+
+    @Test
     void a_new_role_of_the_service_account_restarts_the_pods() throws IOException {
         var key = "serviceAccount.annotations.eks\\.amazonaws\\.com/role-arn";
         var account = only("ServiceAccount", "small", Map.of(key, "backup"));
@@ -630,6 +677,8 @@ class ChartTest {
         "backup.to, s3://ann:hush@bucket/path, backup.to must be",
         "backup.to, /backup, backup.volume is empty",
         "backup.keep, long, keep",
+        "restore.from, /backup, restore.from is a folder",
+        "restore.at, 2027-01-05T10:41:00Z, restore.from is empty",
         "backup.s3.endpoint, https://ann:hush@s3.example.org, backup.s3.secret",
         "backup.s3.endpoint, https://s3.example.org, backup.s3.region is empty",
         "settings.parvi\\.backup\\.to, /data, parvi.backup.to",
