@@ -14,6 +14,7 @@
 
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-command</artifactId></dependency>
+    <dependency><groupId>dev.parvi</groupId><artifactId>parvi-client</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-samples</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId></dependency>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-deploy</artifactId></dependency>

@@ -88,6 +88,9 @@ public final class Bench implements Callable<Integer> {
     private final Report report = new Report();
 
     public static void main(String[] arguments) {
+        // With two cores, the JDK's HTTP client would start a thread for each response.
+        if (Runtime.getRuntime().availableProcessors() <= 2)
+            System.setProperty("java.util.concurrent.ForkJoinPool.common.parallelism", "2");
         // Drivers and clients run in this process and log too much by default.
         if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) root.setLevel(Level.WARN);
         System.exit(new CommandLine(new Bench()).execute(arguments));

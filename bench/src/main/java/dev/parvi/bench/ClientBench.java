@@ -1,6 +1,5 @@
 package dev.parvi.bench;
 
-import dev.parvi.entity.util.Futures;
 import dev.parvi.samples.bank.DepositRequest;
 import dev.parvi.testkit.TestNode;
 import io.vertx.core.Future;
@@ -25,12 +24,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -147,31 +143,10 @@ final class ClientBench implements Callable<Integer> {
     }
 
     private WrkRun.Result load(Supplier<Future<Boolean>> call) {
-        var begun = System.nanoTime();
-        var times = new ConcurrentLinkedQueue<Long>();
-        var failures = new AtomicLong();
-        CompletableFuture.allOf(Stream.generate(() -> Futures.repeat(() -> {
-                            var before = System.nanoTime();
-                            return call.get()
-                                    .map(isDone -> {
-                                        if (!isDone) failures.incrementAndGet();
-                                        times.add(System.nanoTime() - before);
-                                        return System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(seconds);
-                                    })
-                                    .toCompletionStage()
-                                    .toCompletableFuture();
-                        }))
-                        .limit(CALLS)
-                        .toArray(CompletableFuture<?>[]::new))
-                .join();
-        var sorted = times.stream().sorted().map(Duration::ofNanos).toList();
-        return new WrkRun.Result(
-                sorted.size(),
-                Duration.ofNanos(System.nanoTime() - begun),
-                sorted.get(sorted.size() / 2),
-                sorted.get(sorted.size() * 99 / 100),
-                sorted.get(sorted.size() - 1),
-                failures.get());
+        return ClientLoad.run(
+                CALLS,
+                Duration.ofSeconds(seconds),
+                () -> call.get().toCompletionStage().toCompletableFuture());
     }
 
     /** Each list has a connection of its own, and changes with each command. */

@@ -1,6 +1,7 @@
 package dev.parvi.bench;
 
 import dev.parvi.bench.WrkRun.Kind;
+import dev.parvi.bench.peers.Processes;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = "Measures the first minute of new nodes, the time of a transfer, and the cost of idle nodes.")
 final class ClusterBench implements Callable<Integer> {
-    private static final Duration STEP = Duration.ofSeconds(5);
+    private static final Duration STEP = Duration.ofSeconds(15);
     private static final Duration REST = Duration.ofSeconds(30);
     private static final Duration TRANSFER_MAX = Duration.ofMinutes(2);
     private static final Pattern TIME = Pattern.compile("\"time\":\"([^\"]+)\"");
@@ -42,7 +43,7 @@ final class ClusterBench implements Callable<Integer> {
 
     @Option(
             names = "--seconds",
-            defaultValue = "90",
+            defaultValue = "60",
             description = "Seconds of load from the start (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
@@ -67,13 +68,11 @@ final class ClusterBench implements Callable<Integer> {
         var folder = Files.createTempDirectory("parvi-bench");
         try (var server = StartedStore.of(store, folder)) {
             try {
-                for (var n = 0; n < count; n++) {
-                    nodes.add(MeasuredNode.start(folder.resolve("nodes"), server.settings()));
-                    // Only one node at a time can create Cassandra's tables.
-                    if (n == 0) nodes.get(0).awaitReady();
-                }
-                nodes.forEach(MeasuredNode::awaitReady);
+                var begun = System.nanoTime();
+                start(nodes, count, folder.resolve("nodes"), server);
+                print(Measurement.of("until all are ready").with("s", (System.nanoTime() - begun) / 1e9));
                 load(new WrkRun(folder), nodes.get(0).url());
+                if (count > 1 && store.equals("postgres")) compareWithOneNode(folder);
                 if (transfers > 0) transfer(nodes.get(0));
                 rest(server.transactions());
             } finally {
@@ -83,6 +82,41 @@ final class ClusterBench implements Callable<Integer> {
             return 0;
         } finally {
             Bench.delete(folder);
+        }
+    }
+
+    /** The nodes warm up as in production. */
+    private void start(List<MeasuredNode> started, int size, Path data, StartedStore server) {
+        var settings = new ArrayList<>(server.settings());
+        settings.addAll(List.of("parvi.node.warm-up=20s", "parvi.node.formation.nodes=" + size));
+        for (var n = 0; n < size; n++) {
+            started.add(MeasuredNode.start(Processes.jvmOfNode(count), data, settings));
+            // Only one node at a time can create Cassandra's tables.
+            if (n == 0) started.get(0).awaitAnswer("GET", "/openapi.json", "");
+        }
+        started.forEach(MeasuredNode::awaitReady);
+    }
+
+    /** The single node has a server of its own, and the same compiler as the others. */
+    private void compareWithOneNode(Path folder) {
+        var ofCluster = ProcessHandle.current().children().toList();
+        var single = new ArrayList<MeasuredNode>();
+        try (var server = StartedStore.of(store, folder)) {
+            try {
+                start(single, 1, folder.resolve("single"), server);
+                var ofSingle = ProcessHandle.current()
+                        .children()
+                        .filter(child -> !ofCluster.contains(child))
+                        .toList();
+                var loads = List.of(
+                        ClientLoad.of("one node", single, ofSingle),
+                        ClientLoad.of("cluster, client of all nodes", nodes, ofCluster),
+                        ClientLoad.of("cluster, client of one node", nodes.subList(0, 1), ofCluster));
+                ClientLoad.compare(loads, Duration.ofSeconds(Math.max(1, seconds / 12)))
+                        .forEach(this::print);
+            } finally {
+                single.forEach(MeasuredNode::close);
+            }
         }
     }
 
@@ -135,15 +169,22 @@ final class ClusterBench implements Callable<Integer> {
         var before = transactions == null ? 0 : transactions.getAsLong();
         var all = ProcessorTime.withDescendants(servers);
         var own = processorTime();
+        var wakeUps = wakeUps();
         Thread.sleep(REST.toMillis());
         own = processorTime().minus(own);
         all = ProcessorTime.withDescendants(servers).minus(all);
         print(Measurement.of("idle, share of a core")
                 .with("nodes %", 100.0 * own.toMillis() / REST.toMillis())
                 .with("store %", 100.0 * all.minus(own).toMillis() / REST.toMillis()));
+        print(Measurement.of("idle, wake-ups of a node")
+                .with("per s", (double) (wakeUps() - wakeUps) / count / REST.toSeconds()));
         if (transactions != null)
             print(Measurement.of("idle, transactions")
                     .with("per s", (double) (transactions.getAsLong() - before) / REST.toSeconds()));
+    }
+
+    private long wakeUps() {
+        return nodes.stream().mapToLong(MeasuredNode::wakeUps).sum();
     }
 
     private Duration processorTime() {

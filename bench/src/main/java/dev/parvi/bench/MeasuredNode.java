@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class MeasuredNode implements AutoCloseable {
 
     /** Starts a node. Each setting has the form {@code key=value}. */
     static MeasuredNode start(Path data, List<String> settings) {
-        return start(Processes.JVM, data, settings);
+        return start(Processes.jvmOfNode(1), data, settings);
     }
 
     /** Starts a node with JVM options. */
@@ -115,6 +116,21 @@ final class MeasuredNode implements AutoCloseable {
             return TestNode.send("GET", node.managementUrl() + "/metrics", "").body();
         } catch (IOException failure) {
             throw new UncheckedIOException("/metrics failed", failure);
+        }
+    }
+
+    /** Returns how often the threads of the process have slept so far. */
+    long wakeUps() {
+        try (var threads = Files.list(Path.of("/proc", "" + node.pid(), "task"))) {
+            var sum = 0L;
+            for (var thread : threads.toList())
+                for (var line : Files.readAllLines(thread.resolve("status")))
+                    if (line.startsWith("voluntary_ctxt_switches")) sum += Long.parseLong(line.replaceAll("\\D", ""));
+            return sum;
+        } catch (NoSuchFileException threadHasEnded) {
+            return wakeUps();
+        } catch (IOException failure) {
+            throw new UncheckedIOException("the threads of the node cannot be read", failure);
         }
     }
 

@@ -55,7 +55,8 @@ final class ProcessBench implements Callable<Integer> {
     public Integer call() throws IOException {
         var folder = Files.createTempDirectory("parvi-bench");
         var jvm = Stream.concat(
-                        Processes.JVM.stream().filter(option -> !option.matches("-Xm[sxn].*")), Stream.of("-Xmx512m"))
+                        Processes.jvmOfNode(1).stream().filter(option -> !option.matches("-Xm[sxn].*")),
+                        Stream.of("-Xmx512m"))
                 .toList();
         var classes = List.of(Meters.Unbounded.class, Meters.Listed.class, Meters.Round.class, RoundEntity.class);
         try (var started = StartedStore.of(store, folder);

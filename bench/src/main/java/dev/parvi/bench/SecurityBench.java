@@ -91,6 +91,7 @@ final class SecurityBench implements Callable<Integer> {
                 .issuer(ISSUER)
                 .audience("parvi")
                 .subject("alice")
+                .claim("roles", List.of("teller"))
                 .expirationTime(Date.from(Instant.now().plus(Duration.ofDays(1))))
                 .build();
         var token = new SignedJWT(

@@ -31,6 +31,7 @@ class ClusterBenchIT {
 
         assertThat(exit).isZero();
         assertThat(Figures.of("per s", Files.readString(json))[0]).isPositive();
+        assertThat(Figures.of("failed", Files.readString(json))).containsOnly(0);
         assertThat(Figures.of("worst ms", Files.readString(json))[0]).isPositive();
     }
 }

@@ -22,11 +22,11 @@ class TransferBenchIT {
     Path folder;
 
     @Test
-    void a_process_of_two_commands_takes_no_more_work_than_the_manual_says() throws IOException {
-        var figures = run("--count", "--peers=process");
+    void a_process_and_the_sample_transfer_take_no_more_work_than_the_manual_says() throws IOException {
+        var figures = run("--count", "--peers=process,consumer");
 
-        assertThat(Figures.of("commits", figures)).containsExactly(10);
-        assertThat(Figures.of("round trips", figures)[0]).isLessThanOrEqualTo(19);
+        assertThat(Figures.of("commits", figures)).containsExactly(4, 5);
+        assertThat(Figures.of("round trips", figures)[0]).isLessThanOrEqualTo(13);
     }
 
     @Test

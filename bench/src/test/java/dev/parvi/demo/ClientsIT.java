@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Timeout(TEST_SECONDS_MAX)
 final class ClientsIT {
-    private static final Caller EVE = Caller.of("eve");
+    private static final Caller EVE = Caller.of("eve", "dispatcher");
 
     @TempDir
     static Path folder = Path.of("");
@@ -131,7 +131,7 @@ final class ClientsIT {
                     "BOB",
                     Caller.of("bob").token());
 
-            Assertions.assertThat(run(clients(), environment, "npm", "test")).contains("pass 14", "fail 0");
+            Assertions.assertThat(run(clients(), environment, "npm", "test")).contains("pass 16", "fail 0");
         }
     }
 
@@ -188,7 +188,7 @@ final class ClientsIT {
                     cluster.url() + "/car/d" + n + "/locate",
                     position,
                     "Authorization",
-                    "Bearer " + EVE.token());
+                    "Bearer " + Caller.of("d" + n).token());
             Assertions.assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         }
     }

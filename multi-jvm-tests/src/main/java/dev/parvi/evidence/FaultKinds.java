@@ -21,6 +21,7 @@ final class FaultKinds {
                         faultKind.getFieldsOrThrow("description").getStringValue(),
                         (int) faultKind.getFieldsOrThrow("nodesMin").getNumberValue(),
                         faultKind.getFieldsOrThrow("needsServer").getBoolValue(),
+                        faultKind.getFieldsOrThrow("needsRing").getBoolValue(),
                         faultKind.getFieldsOrThrow("missing").getStringValue()))
                 .toList();
     }
@@ -31,7 +32,9 @@ final class FaultKinds {
      * @param name the value for {@code --only}
      * @param nodesMin the minimum number of nodes
      * @param needsServer whether the fault affects the server of a store
+     * @param needsRing whether it needs three servers of Cassandra
      * @param missing the requirements that this machine does not meet; empty if it meets all
      */
-    record FaultKind(String name, String description, int nodesMin, boolean needsServer, String missing) {}
+    record FaultKind(
+            String name, String description, int nodesMin, boolean needsServer, boolean needsRing, String missing) {}
 }

@@ -46,7 +46,8 @@ final class Safety {
         try {
             var begun = new ArrayList<Future<Row>>();
             for (var faultKind : faultKinds) {
-                if (faultKind.needsServer())
+                if (faultKind.needsRing()) begun.add(threads.submit(() -> onServer(faultKind, TestStore.CASSANDRA)));
+                else if (faultKind.needsServer())
                     for (var server : SERVERS) begun.add(threads.submit(() -> onServer(faultKind, server)));
                 else begun.add(threads.submit(() -> row(faultKind)));
             }
@@ -87,6 +88,7 @@ final class Safety {
         if (!server.missing().isEmpty()) return Row.skipped(title, server.missing());
         var options = new ArrayList<>(options(each, NODES));
         options.addAll(List.of("--only", faultKind.name(), "--store", name));
+        if (faultKind.needsRing()) options.add("--servers=3");
         return report(title, drill(faultKind.name() + '-' + name, options), false);
     }
 

@@ -52,7 +52,7 @@ final class ParviPeer {
     private static Peer start(Processes processes, String folder, int count, List<String> settings) throws IOException {
         var nodes = new ArrayList<ProcessNode>();
         for (var n = 0; n < count; n++) {
-            var node = ProcessNode.start(Processes.JVM, processes.folder(folder), settings);
+            var node = ProcessNode.start(Processes.jvmOfNode(count), processes.folder(folder), settings);
             processes.onClose(node::kill);
             nodes.add(node);
             // Only one node at a time can create Cassandra's tables.

@@ -13,13 +13,23 @@ import java.util.List;
 
 /** All processes of a measurement. They end when this is closed, and at the latest with this process. */
 public final class Processes implements AutoCloseable {
-    /** The options of every JVM that is measured. {@code parvi run} sets the same ones, except for the size of the heap. */
+    /** The options of every JVM that is measured. {@code parvi run} sets them too, except for the size of the heap. */
     public static final List<String> JVM = List.of(
             "-Xmx1g",
             "-XX:MaxGCPauseMillis=10",
             "-XX:MaxTenuringThreshold=0",
             "-XX:G1RSetUpdatingPauseTimePercent=90",
             "-XX:+UseTransparentHugePages");
+
+    /** Returns all options of a node that shares this machine with others, as {@code parvi cluster} starts it. */
+    public static List<String> jvmOfNode(int nodes) {
+        var options = new ArrayList<>(JVM);
+        options.addAll(List.of(
+                "-XX:FreqInlineSize=100", "-XX:InlineSmallCode=800", "-XX:Tier3DelayOn=2", "-XX:Tier3DelayOff=1"));
+        if (Runtime.version().feature() < 25) options.add("-XX:PerfDataSamplingInterval=1000");
+        if (nodes > Runtime.getRuntime().availableProcessors()) options.add("-XX:TieredStopAtLevel=1");
+        return options;
+    }
 
     /** Ends the program and all its children when standard input is closed. */
     private static final String RUN = """

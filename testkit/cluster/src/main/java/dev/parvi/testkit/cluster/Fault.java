@@ -185,6 +185,16 @@ public final class Fault {
         return ofStore("freeze store", StoreServer::freeze).undoneBy(thawStore());
     }
 
+    /** Ends one server of a {@linkplain StoreServer#startRing ring} with {@code kill -9}, until {@link #startStore}. They are numbered from 1. */
+    public static Fault killServer(int number) {
+        return ofStore("stop server-" + number, store -> store.kill(number)).undoneBy(startStore());
+    }
+
+    /** Stops one server of a {@linkplain StoreServer#startRing ring} with {@code SIGSTOP}, until {@link #thawStore}. */
+    public static Fault freezeServer(int number) {
+        return ofStore("freeze server-" + number, store -> store.freeze(number)).undoneBy(thawStore());
+    }
+
     /** Resumes a frozen store. */
     public static Fault thawStore() {
         return ofStore("thaw store", StoreServer::thaw);

@@ -5,10 +5,12 @@ import dev.parvi.persistence.cassandra.server.CassandraOptions.CommitLogSync;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.servers.postgres.PostgresServer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * A store with a server for one cluster alone, so that {@link Fault#stopStore faults of the store} can be applied to it. The cluster that
@@ -19,12 +21,15 @@ public final class StoreServer implements AutoCloseable {
 
     private final Function<String, Map<String, String>> settingsOf;
     private final Map<String, String> settings;
-    private final Processes processes;
+    private final List<Server> servers;
+    private final Runnable close;
 
-    private StoreServer(Function<String, Map<String, String>> settingsOf, String name, Processes processes) {
+    private StoreServer(
+            Function<String, Map<String, String>> settingsOf, String name, List<Server> servers, Runnable close) {
         this.settingsOf = settingsOf;
         this.settings = settingsOf.apply(name);
-        this.processes = processes;
+        this.servers = servers;
+        this.close = close;
     }
 
     /**
@@ -35,14 +40,22 @@ public final class StoreServer implements AutoCloseable {
      * @param progress receives progress messages, a line each
      */
     public static StoreServer start(TestStore store, Path folder, Consumer<String> progress) {
-        var server =
+        return withTables(
                 switch (store) {
                     case SQLITE ->
                         throw new IllegalArgumentException("SQLITE is a file and has no server: use"
                                 + " TestStore.POSTGRES or TestStore.CASSANDRA");
-                    case CASSANDRA -> cassandra(folder, progress);
+                    case CASSANDRA -> cassandra(1, folder, progress);
                     case POSTGRES -> postgres(progress);
-                };
+                });
+    }
+
+    /** Starts three servers of Cassandra, each with a replica, so that {@link Fault#killServer one can fail}. Otherwise like {@link #start}. */
+    public static StoreServer startRing(Path folder, Consumer<String> progress) {
+        return withTables(cassandra(3, folder, progress));
+    }
+
+    private static StoreServer withTables(StoreServer server) {
         try {
             StoreTables.make(server.settings);
             return server;
@@ -52,17 +65,19 @@ public final class StoreServer implements AutoCloseable {
         }
     }
 
-    /** With a single server, a write must be synced before it is acknowledged, or a kill could lose it. */
-    private static StoreServer cassandra(Path folder, Consumer<String> progress) {
+    /** A write must be synced before it is acknowledged, or a kill of all servers could lose it. */
+    private static StoreServer cassandra(int count, Path folder, Consumer<String> progress) {
         var options = CassandraOptions.standard().withCommitLogSync(CommitLogSync.BATCH);
-        var servers = CassandraServers.start(1, folder.resolve("cassandra"), options, progress);
-        var contact = servers.contactPoint();
-        var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/";
-        var node = servers.nodes().get(0);
+        var ring = CassandraServers.start(count, folder.resolve("cassandra"), options, progress);
+        var url = ring.nodes().stream()
+                .map(node ->
+                        node.address().getHostString() + ":" + node.address().getPort())
+                .collect(Collectors.joining(",", "cassandra://", "/"));
+        var servers = ring.nodes().stream()
+                .map(node -> new Server(node::isAlive, node::kill, node::restart, node::freeze, node::thaw))
+                .toList();
         return new StoreServer(
-                keyspace -> Map.of("parvi.persistence.store", url + keyspace),
-                KEYSPACE,
-                new Processes(node::isAlive, node::kill, node::restart, node::freeze, node::thaw, servers::close));
+                keyspace -> Map.of("parvi.persistence.store", url + keyspace), KEYSPACE, servers, ring::close);
     }
 
     private static StoreServer postgres(Consumer<String> progress) {
@@ -72,8 +87,8 @@ public final class StoreServer implements AutoCloseable {
         return new StoreServer(
                 schema -> StoreTables.settings(server, schema),
                 PostgresServer.freshSchema(),
-                new Processes(
-                        server::isAlive, server::kill, server::start, server::freeze, server::thaw, server::close));
+                List.of(new Server(server::isAlive, server::kill, server::start, server::freeze, server::thaw)),
+                server::close);
     }
 
     /** Returns the settings for nodes and other clients of this store. They contain no secrets. */
@@ -93,29 +108,41 @@ public final class StoreServer implements AutoCloseable {
     }
 
     void stop() {
-        processes.kill.run();
+        servers.forEach(server -> server.kill.run());
     }
 
-    /** Starts the server unless it runs. */
+    /** Starts the servers that do not run. */
     void start() {
-        if (!processes.isAlive.getAsBoolean()) processes.start.run();
+        for (var server : servers) if (!server.isAlive.getAsBoolean()) server.start.run();
     }
 
     void freeze() {
-        processes.freeze.run();
+        servers.forEach(server -> server.freeze.run());
     }
 
     void thaw() {
-        processes.thaw.run();
+        servers.forEach(server -> server.thaw.run());
+    }
+
+    void kill(int number) {
+        server(number).kill.run();
+    }
+
+    void freeze(int number) {
+        server(number).freeze.run();
+    }
+
+    private Server server(int number) {
+        if (number >= 1 && number <= servers.size()) return servers.get(number - 1);
+        throw new IllegalArgumentException("there is no server " + number + "; the store has " + servers.size());
     }
 
     /** Stops the server, even if it is frozen or killed. */
     @Override
     public void close() {
-        processes.close.run();
+        close.run();
     }
 
     /** The operations on a server, independent of its kind. */
-    private record Processes(
-            BooleanSupplier isAlive, Runnable kill, Runnable start, Runnable freeze, Runnable thaw, Runnable close) {}
+    private record Server(BooleanSupplier isAlive, Runnable kill, Runnable start, Runnable freeze, Runnable thaw) {}
 }

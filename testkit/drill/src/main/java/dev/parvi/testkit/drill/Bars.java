@@ -40,7 +40,7 @@ final class Bars {
             case "add" -> Arrays.stream(words).skip(1).forEach(name -> begin(name, at, Kind.ADDED, notation));
             case "freeze" -> begin(words[1], at, Kind.FROZEN, notation);
             case "starve" -> begin(words[1], at, Kind.STARVED, notation);
-            case "thaw", "feed" -> close(words[1], at);
+            case "thaw", "feed" -> closeWithServers(words[1], at);
             case "cut" -> begin(lane(words[1], words[3]), at, Kind.CUT, notation);
             case "lose", "delay", "reorder", "corrupt" -> begin(lane(words[1], words[3]), at, Kind.LOSS, notation);
             case "bridge" -> begin(lane(words[1], words[5]), at, Kind.CUT, notation);
@@ -68,7 +68,7 @@ final class Bars {
 
     private void onNote(LogEntry note) {
         if (note.type() == DrillLog.Type.EXITED) begin(note.node(), note.at(), Kind.GONE, note.text());
-        if (note.type() == DrillLog.Type.READY) close(note.node(), note.at());
+        if (note.type() == DrillLog.Type.READY) closeWithServers(note.node(), note.at());
     }
 
     private void partition(Duration at, String notation) {
@@ -88,6 +88,12 @@ final class Bars {
     private void begin(String lane, Duration at, Kind kind, String text) {
         close(lane, at);
         open.put(lane, new Bar(lane, at, at, kind, text));
+    }
+
+    /** A repair of the store also repairs its single servers. */
+    private void closeWithServers(String lane, Duration at) {
+        close(lane, at);
+        if (lane.equals("store")) for (var number = 1; number <= 3; number++) close("server-" + number, at);
     }
 
     private void close(String lane, Duration at) {

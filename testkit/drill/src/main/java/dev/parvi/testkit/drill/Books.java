@@ -86,9 +86,18 @@ record Books(long paidIn, List<Transfer> transfers, Map<String, Account> account
      * @param amount differs from that of all other transfers, and so identifies its events in the histories of accounts
      */
     record Order(String id, String payer, String payee, long amount) {
+        /** Returns whether the process {@code wire} moves the money, and not the entity {@code transfer} with its consumer. */
+        boolean isWire() {
+            return amount % 3 == 0;
+        }
+
+        String entity() {
+            return (isWire() ? "wire/" : "transfer/") + id;
+        }
+
         @Override
         public String toString() {
-            return "transfer/" + id + " of " + amount + " from " + payer + " to " + payee;
+            return entity() + " of " + amount + " from " + payer + " to " + payee;
         }
     }
 

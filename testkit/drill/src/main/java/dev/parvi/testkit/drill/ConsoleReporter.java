@@ -36,7 +36,8 @@ final class ConsoleReporter {
         var words = entry.text().split(" ");
         if (entry.isFault() && words[0].equals("freeze")) frozen.add(words[1]);
         if (entry.isFault() && words[0].matches("thaw|restart")) frozen.remove(words[1]);
-        if (entry.isFault() && words[0].matches("stop|start")) isStoreStopped = words[0].equals("stop");
+        if (entry.isFault() && entry.text().equals("thaw store")) frozen.removeIf(name -> name.startsWith("server"));
+        if (entry.isFault() && entry.text().matches("(stop|start) store")) isStoreStopped = words[0].equals("stop");
         print("  " + padded(entry.at()) + "  " + entry.text());
     }
 

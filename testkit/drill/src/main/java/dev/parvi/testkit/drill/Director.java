@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Executes a schedule and restarts nodes as a StatefulSet does: a node that ended on its own, as it should after a partition or a freeze,
@@ -23,8 +22,10 @@ import java.util.stream.Collectors;
  */
 final class Director {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final Duration READY_MAX = Duration.ofSeconds(90);
-    private static final int STARTS_MAX = 3;
+    /** These limits only turn a node that never starts into a failure. A starved one may give up its start, and gets another. */
+    private static final Duration READY_MAX = Duration.ofMinutes(15);
+
+    private static final int STARTS_MAX = 10;
 
     private final TestCluster cluster;
     private final List<String> names;
@@ -37,6 +38,9 @@ final class Director {
     private final Set<Fault> undos = new LinkedHashSet<>();
 
     private final Set<String> failures = new LinkedHashSet<>();
+    /** The nodes that do not start. Nothing waits for them again. */
+    private final Set<String> givenUp = new TreeSet<>();
+
     private boolean hasFailedDisk;
     private Duration late = Duration.ZERO;
     private Duration broken = Duration.ZERO;
@@ -136,16 +140,19 @@ final class Director {
     /** Detects nodes that ended on their own and starts them again. */
     void restartExited() throws InterruptedException {
         detectExits();
-        if (!down.isEmpty()) start(new TreeSet<>(down));
+        var wanted = new TreeSet<>(down);
+        wanted.removeAll(givenUp);
+        if (!wanted.isEmpty()) start(wanted);
     }
 
     private void settle() throws InterruptedException {
         restartExited();
         var until = System.nanoTime() + READY_MAX.toNanos();
         for (var name : names) {
-            while (!isReady(name)) {
+            while (!givenUp.contains(name) && !isReady(name)) {
                 if (System.nanoTime() > until) {
-                    failures.add(name + " was not ready " + READY_MAX.toSeconds() + " s after the repair");
+                    failures.add(name + " was not ready " + READY_MAX.toMinutes() + " minutes after the repair");
+                    givenUp.add(name);
                     return;
                 }
                 Thread.sleep(POLL_INTERVAL.toMillis());
@@ -165,26 +172,36 @@ final class Director {
     }
 
     private void start(Set<String> wanted) throws InterruptedException {
+        start(wanted, Fault.restart(new TreeSet<>(wanted).toArray(String[]::new)));
+    }
+
+    /** Applies a fault that starts these nodes, and waits until they are ready. Only those that have ended are started again. */
+    private void start(Set<String> wanted, Fault first) throws InterruptedException {
+        var begun = System.nanoTime();
         var missing = new TreeSet<>(wanted);
-        for (var attempt = 1; attempt <= STARTS_MAX && !missing.isEmpty(); attempt++) startOnce(missing);
-        for (var name : missing) failures.add(name + " did not start in " + STARTS_MAX + " attempts");
+        var starts = 1;
+        launch(first);
+        while (starts <= STARTS_MAX && System.nanoTime() - begun < READY_MAX.toNanos()) {
+            for (var name : List.copyOf(missing))
+                if (isReady(name) && missing.remove(name)) noteReady(names.contains(name) ? name : "", name, begun);
+            if (missing.isEmpty()) break;
+            var ended = missing.stream()
+                    .filter(name -> !cluster.node(name).isAlive())
+                    .toArray(String[]::new);
+            if (ended.length == 0) Thread.sleep(POLL_INTERVAL.toMillis());
+            else if (++starts <= STARTS_MAX) launch(Fault.restart(ended));
+        }
+        for (var name : missing) failures.add(name + " does not start");
+        givenUp.addAll(missing);
         down.removeAll(wanted);
     }
 
-    /** Starts the missing nodes once and removes those that become ready from the set. */
-    private void startOnce(Set<String> missing) {
-        var begun = System.nanoTime();
-        var fault = Fault.restart(missing.toArray(String[]::new));
+    private void launch(Fault fault) {
         log.fault(fault.toString());
         try {
             cluster.apply(fault);
         } catch (IllegalStateException unready) {
             log.note("", "not all nodes have started: " + firstLine(unready));
-        }
-        for (var name : List.copyOf(missing)) {
-            if (!isReady(name)) continue;
-            missing.remove(name);
-            noteReady(name, name, begun);
         }
     }
 
@@ -197,9 +214,10 @@ final class Director {
     }
 
     private void apply(Fault fault) throws InterruptedException {
-        var restarted = restarted(fault);
-        if (!restarted.isEmpty()) {
-            start(restarted);
+        var started = started(fault);
+        if (!started.isEmpty()) {
+            start(started, fault);
+            if (!names.containsAll(started)) fault.undo().ifPresent(undos::add);
             return;
         }
         var thawed = nodeOf(Fault::thaw, fault);
@@ -224,7 +242,7 @@ final class Director {
         if (fault.equals(Fault.mendDisk())) hasFailedDisk = false;
         undos.remove(fault);
         // Nodes that are down are all started together: a single one may have to wait for the others.
-        fault.undo().filter(undo -> restarted(undo).isEmpty()).ifPresent(undos::add);
+        fault.undo().filter(undo -> started(undo).isEmpty()).ifPresent(undos::add);
     }
 
     /** A power loss ends all nodes. So does the repair of a failed disk, because it is mounted again. */
@@ -237,11 +255,9 @@ final class Director {
         return names.stream().filter(name -> kind.apply(name).equals(fault)).findFirst();
     }
 
-    private Set<String> restarted(Fault fault) {
+    private static Set<String> started(Fault fault) {
         var words = List.of(fault.toString().split(" "));
-        return words.get(0).equals("restart")
-                ? names.stream().filter(words::contains).collect(Collectors.toSet())
-                : Set.of();
+        return words.get(0).matches("restart|add") ? Set.copyOf(words.subList(1, words.size())) : Set.of();
     }
 
     /** Returns false if the drill is to end early. */

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,6 +121,7 @@ final class Drill {
     private String missing(FaultKind kind) {
         if (kind == FaultKind.DELETE && plan.requests().deletableTypeNames().isEmpty())
             return "a deletable entity type";
+        if (kind.needsRing() && plan.servers() == 1) return "--store cassandra --servers 3";
         if (kind == FaultKind.RESET && consumers().isEmpty()) return "a consumer";
         if (kind == FaultKind.RESTORE && !plan.idPrefix().isEmpty()) return "a store that the drill creates, not a URL";
         if (kind == FaultKind.RESET && !plan.hasOpenManagement()) return "a management port without sign-in";
@@ -197,7 +199,9 @@ final class Drill {
     private TestCluster started() {
         var kind = plan.server();
         if (kind != null) {
-            var own = StoreServer.start(kind, plan.folder(), console::print);
+            var own = plan.servers() > 1
+                    ? StoreServer.startRing(plan.folder(), console::print)
+                    : StoreServer.start(kind, plan.folder(), console::print);
             server = own;
             config = ConfigFactory.parseMap(own.settings()).withFallback(config);
             return TestCluster.start(plan.folder(), plan.nodes(), own, plan.arguments(), needed);
@@ -229,7 +233,9 @@ final class Drill {
                 Stream.of(running.failures(), unhandled, unreadable)
                         .flatMap(List::stream)
                         .toList(),
-                Stream.concat(skipped().stream(), unread.stream()).toList(),
+                Stream.of(skipped(), unreached(played), unread)
+                        .flatMap(List::stream)
+                        .toList(),
                 tally.oddities(),
                 tally.oddCount(),
                 log.entries(),
@@ -238,6 +244,16 @@ final class Drill {
                 tally.longestWait(),
                 running.broken(),
                 List.of());
+    }
+
+    /** Returns a sentence with the kinds of faults of which no episode was played, if there are any. */
+    private List<String> unreached(int played) {
+        var kinds = new LinkedHashSet<String>();
+        schedule.episodes().forEach(episode -> kinds.add(episode.kind().option()));
+        schedule.episodes().stream()
+                .limit(played)
+                .forEach(episode -> kinds.remove(episode.kind().option()));
+        return kinds.isEmpty() ? List.of() : List.of("Not reached in time: " + String.join(", ", kinds) + ".");
     }
 
     /** Waits until all commands have an outcome and all streams have caught up, with all nodes up, and checks the history. */

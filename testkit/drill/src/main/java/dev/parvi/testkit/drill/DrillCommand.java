@@ -10,6 +10,7 @@ import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.management.Json;
 import dev.parvi.servers.postgres.PostgresServerFailure;
+import dev.parvi.testkit.ProcessNode;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -118,6 +119,7 @@ public final class DrillCommand implements Callable<Integer> {
     }
 
     private static DrillResult run(Drill drill, Path folder) throws InterruptedException {
+        System.setProperty(ProcessNode.OWN_SESSIONS, "true");
         try {
             var result = drill.run();
             if (!result.passed()) return result.keeping(folder);
@@ -187,6 +189,7 @@ public final class DrillCommand implements Callable<Integer> {
             object.writeNumberField("seconds", result.took().toMillis() / 1e3);
             object.writeBooleanField("endedEarly", result.wasStopped());
             object.writeNumberField("episodes", result.played());
+            object.writeNumberField("episodesPlanned", result.planned());
             object.writeNumberField("faults", result.faults());
             object.writeNumberField("faultSeconds", result.broken().toMillis() / 1e3);
             object.writeNumberField("acknowledged", counts.acknowledged());

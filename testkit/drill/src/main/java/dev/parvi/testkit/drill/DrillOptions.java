@@ -101,6 +101,13 @@ final class DrillOptions {
                     + " URL of an empty store. Default: the embedded store, in a new file")
     private @Nullable String store;
 
+    @Option(
+            names = "--servers",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Servers of --store cassandra, 1 or 3. Default: 1")
+    private int servers;
+
     @Option(names = "--report", paramLabel = "FILE", description = "File for the report. Default: drill-<seed>.html")
     private @Nullable Path report;
 
@@ -140,6 +147,8 @@ final class DrillOptions {
         requireBetween("--nodes", nodes, 1, NODES_MAX);
         requireBetween("--clients", clients, 1, 200);
         requireBetween("--ids", ids, 1, 10_000);
+        if (servers != 1 && (servers != 3 || !"cassandra".equals(store)))
+            throw StartFailure.usage("--servers must be 1, or 3 with --store cassandra, but is " + servers + '.');
         if (String.valueOf(store).startsWith("memory:"))
             throw StartFailure.usage(
                     "--store memory: is lost when its node ends; a drill needs a store that survives.");
@@ -156,6 +165,7 @@ final class DrillOptions {
                 requests,
                 storeDescription(),
                 server(),
+                servers,
                 LayeredSettings.of(System.getenv(), List.of(), keys(folder)).effective(),
                 nodeArguments(),
                 url() == null ? "" : "drill-" + Long.toString(System.currentTimeMillis() / 1000, 36) + '-',
@@ -165,6 +175,7 @@ final class DrillOptions {
 
     private String storeDescription() {
         if (store == null) return "the embedded store, one file";
+        if (servers > 1) return servers + " servers of " + store + ", started by the drill";
         return SERVERS.containsKey(store) ? store + ", started by the drill" : Passwords.location(store);
     }
 

@@ -54,7 +54,9 @@ enum FaultKind {
     RESET("consumers are reset to the first event", 1, Needs.NODES, script -> performed(script, Task.RESET)),
     RESTORE("the store is exported and imported into a new one", 1, Needs.NODES, FaultKind::restored),
     DELETE("entities are deleted while clients use them", 1, Needs.NODES, script -> performed(script, Task.DELETE)),
-    RELEASE("nodes restart with a higher version, one after the other", 2, Needs.NODES, FaultKind::released);
+    RELEASE("nodes restart with a higher version, one after the other", 2, Needs.NODES, FaultKind::released),
+    SERVER_LOSS("one of the store's three servers is killed", 1, Needs.STORE, FaultKind::serverLoss),
+    SERVER_FREEZE("one of the store's three servers is frozen", 1, Needs.STORE, FaultKind::serverFrozen);
 
     private final String description;
     private final int nodesMin;
@@ -83,6 +85,11 @@ enum FaultKind {
         return needs;
     }
 
+    /** Returns whether the fault needs three servers of Cassandra. */
+    boolean needsRing() {
+        return this == SERVER_LOSS || this == SERVER_FREEZE;
+    }
+
     /** Returns whether a cluster of this size is large enough. */
     boolean fits(int nodes) {
         return nodes >= nodesMin;
@@ -97,7 +104,9 @@ enum FaultKind {
                 option(),
                 description,
                 nodesMin > 1 ? "; " + nodesMin + " nodes or more" : "",
-                needs == Needs.STORE ? "; with --store postgres or --store cassandra" : "",
+                needsRing()
+                        ? "; with --store cassandra --servers 3"
+                        : needs == Needs.STORE ? "; with --store postgres or --store cassandra" : "",
                 missing.isEmpty() ? "" : "; not available here: requires " + missing);
     }
 
@@ -111,6 +120,7 @@ enum FaultKind {
                 object.writeStringField("description", kind.description);
                 object.writeNumberField("nodesMin", kind.nodesMin);
                 object.writeBooleanField("needsServer", kind.needs == Needs.STORE);
+                object.writeBooleanField("needsRing", kind.needsRing());
                 object.writeStringField("missing", kind.needs.missing());
                 object.writeEndObject();
             }
@@ -298,6 +308,22 @@ enum FaultKind {
     private static void storeFrozen(Script script) {
         script.then(Fault.freezeStore());
         script.pause(3, 15);
+        script.then(Fault.thawStore());
+        script.pause(3, 5);
+    }
+
+    /** A node is killed meanwhile, so that the two other servers must agree on the takeover of its entities. */
+    private static void serverLoss(Script script) {
+        script.then(Fault.killServer(1 + script.random().nextInt(3)));
+        script.pause(5, 15);
+        killed(script, 1);
+        script.pause(5, 15);
+        script.startStore();
+    }
+
+    private static void serverFrozen(Script script) {
+        script.then(Fault.freezeServer(1 + script.random().nextInt(3)));
+        script.pause(10, 30);
         script.then(Fault.thawStore());
         script.pause(3, 5);
     }

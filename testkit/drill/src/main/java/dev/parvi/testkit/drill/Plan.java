@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param ids the number of entities of each type
  * @param store a description for the report
  * @param server the kind of store server that the drill starts, or null if the nodes share another store
+ * @param servers the number of those servers
  * @param config the settings of the shared store, without those that only the drill's own server knows
  * @param arguments further arguments of {@code parvi run} for each node
  * @param idPrefix the start of each entity id, so that a store can be used for several drills
@@ -38,6 +39,7 @@ record Plan(
         DrillRequests requests,
         String store,
         @Nullable TestStore server,
+        int servers,
         Config config,
         List<String> arguments,
         String idPrefix,

@@ -14,9 +14,10 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
- * Clients that use the samples {@code account} and {@code transfer} as the customers of a bank do, with entities that no other client uses.
+ * Clients that use the samples {@code account}, {@code transfer} and {@code wire} as the customers of a bank do, with entities that no other client uses.
  *
  * <p>Each transfer has a payer of its own. Half of the payers get money only after their transfer was refused: a rejected withdrawal that is decided a
  * second time then takes this money.
@@ -69,7 +70,10 @@ final class Transfers {
         var funding = Funding.CHOICES.get(random.nextInt(Funding.CHOICES.size()));
         if (funding == Funding.BEFORE && !fund(client, order)) return;
         var json = "{\"from\":\"" + order.payer() + "\",\"to\":\"" + order.payee() + "\",\"amount\":" + number + "}";
-        if (!client.send(order.id(), new DrillRequests.Request("transfer", "Start", "start", json))) return;
+        var request = order.isWire()
+                ? new DrillRequests.Request("wire", "Run", "run", json)
+                : new DrillRequests.Request("transfer", "Start", "start", json);
+        if (!client.send(order.id(), request)) return;
         started.put(order, "");
         if (funding == Funding.MEANWHILE) fund(client, order);
         var end = awaitEnd(order, random);
@@ -90,11 +94,20 @@ final class Transfers {
     private String awaitEnd(Order order, Random random) {
         while (workload.isRunning()) {
             workload.pause(POLL_INTERVAL);
-            var answer = get("/transfer/" + order.id(), random);
-            var status = answer.meaning() == Meaning.DONE ? text(answer.json(), "status") : "";
-            if (status.equals(Books.COMPLETED) || status.equals(Books.REFUSED)) return status;
+            var answer = get("/" + order.entity(), random);
+            var end = answer.meaning() == Meaning.DONE ? end(answer.json()) : "";
+            if (!end.isEmpty()) return end;
         }
         return "";
+    }
+
+    /** Returns the final status of a transfer or a wire in the terms of the former, or an empty string. */
+    private static String end(Struct view) {
+        return switch (text(view, "status")) {
+            case Books.COMPLETED, "COMPLETED" -> Books.COMPLETED;
+            case Books.REFUSED, "REJECTED" -> Books.REFUSED;
+            default -> "";
+        };
     }
 
     private Sender.Answer get(String path, Random random) {
@@ -116,7 +129,7 @@ final class Transfers {
         var accounts = new TreeMap<String, Books.Account>();
         for (var entry : started.entrySet()) {
             var order = entry.getKey();
-            transfers.add(new Books.Transfer(order, entry.getValue(), reading.ends(order.id())));
+            transfers.add(new Books.Transfer(order, entry.getValue(), reading.ends(order)));
             for (var id : List.of(order.payer(), order.payee()))
                 if (!accounts.containsKey(id)) accounts.put(id, reading.account(id));
         }
@@ -155,8 +168,12 @@ final class Transfers {
             this.repair = repair;
         }
 
-        List<String> ends(String transfer) throws InterruptedException {
-            return events("/transfer/" + transfer).stream()
+        List<String> ends(Order order) throws InterruptedException {
+            if (order.isWire())
+                return Stream.of(end(json("/" + order.entity())))
+                        .filter(end -> !end.isEmpty())
+                        .toList();
+            return events("/" + order.entity()).stream()
                     .filter(event -> event.containsFields("ended"))
                     .map(event -> text(field(event, "ended").getStructValue(), "status"))
                     .toList();

@@ -38,6 +38,7 @@ public final class UnfencedProvider implements EventStore.Provider {
         return proxy((self, method, arguments) -> {
             var first = arguments == null ? "" : arguments[0];
             if (method.getName().equals("requireMember")) return null;
+            if (method.getName().equals("appendsTogether")) return false;
             if (method.getName().equals("close")) own.close();
             if (first instanceof EventLog.Append append)
                 return append.entity().equals(Roster.LOG) ? own.append(append) : append(real, append);

@@ -244,6 +244,7 @@ class ReportTest {
                     DrillRequests.of(List.of(new Gadget()), List.of(), List.of()),
                     NASTY,
                     null,
+                    1,
                     ConfigFactory.empty(),
                     List.of(),
                     "",

@@ -90,7 +90,9 @@ class ScheduleTest {
                         FaultKind.REORDER,
                         FaultKind.CORRUPT,
                         FaultKind.STORE_OUTAGE,
-                        FaultKind.STORE_FREEZE);
+                        FaultKind.STORE_FREEZE,
+                        FaultKind.SERVER_LOSS,
+                        FaultKind.SERVER_FREEZE);
         assertThat(skipped(
                         2,
                         EnumSet.of(
@@ -130,25 +132,30 @@ class ScheduleTest {
     private static Set<String> brokenBy(Episode episode, Set<String> broken) {
         for (var step : faults(episode)) {
             var verb = step.fault().toString().split(" ")[0];
-            switch (verb) {
-                case "kill", "terminate", "freeze", "starve", "exhaust", "jump", "stop", "add" ->
-                    named(step.fault())
-                            .forEach(name -> assertThat(broken.add(name)).isTrue());
-                case "restart", "thaw", "feed", "right", "start", "remove" ->
-                    named(step.fault())
-                            .forEach(name -> assertThat(broken.remove(name)).isTrue());
-                case "flap" -> {}
-                // Affects all nodes; the following restart names them.
-                case "power" -> broken.addAll(named(last(episode)));
-                case "fill", "slow", "fail" -> assertThat(broken.add("disk")).isTrue();
-                case "clear" -> assertThat(broken.remove("disk")).isTrue();
-                case "mend" -> {
-                    assertThat(broken.remove("disk")).isTrue();
-                    if (episode.kind() == FaultKind.DISK_ERROR) broken.addAll(named(last(episode)));
+            // The repair of the store is also that of one of its servers.
+            if (step.fault().toString().contains(" server-"))
+                assertThat(broken.add("store")).isTrue();
+            else
+                switch (verb) {
+                    case "kill", "terminate", "freeze", "starve", "exhaust", "jump", "stop", "add" ->
+                        named(step.fault())
+                                .forEach(name -> assertThat(broken.add(name)).isTrue());
+                    case "restart", "thaw", "feed", "right", "start", "remove" ->
+                        named(step.fault())
+                                .forEach(name -> assertThat(broken.remove(name)).isTrue());
+                    case "flap" -> {}
+                    // Affects all nodes; the following restart names them.
+                    case "power" -> broken.addAll(named(last(episode)));
+                    case "fill", "slow", "fail" ->
+                        assertThat(broken.add("disk")).isTrue();
+                    case "clear" -> assertThat(broken.remove("disk")).isTrue();
+                    case "mend" -> {
+                        assertThat(broken.remove("disk")).isTrue();
+                        if (episode.kind() == FaultKind.DISK_ERROR) broken.addAll(named(last(episode)));
+                    }
+                    case "heal" -> assertThat(broken.remove("network")).isTrue();
+                    default -> broken.add("network");
                 }
-                case "heal" -> assertThat(broken.remove("network")).isTrue();
-                default -> broken.add("network");
-            }
         }
         return broken;
     }

@@ -20,9 +20,12 @@ final class ServerProcess {
 
     private static final String READY = "Startup complete";
 
-    /** Ignores Ctrl-C in the terminal, because the parent process decides when the server ends. */
+    /**
+     * Ignores Ctrl-C in the terminal, because the parent process decides when the server ends. In a session of its own, a server gets one share of
+     * the processors, however many threads it has.
+     */
     private static final List<String> IGNORE_INTERRUPT =
-            List.of("sh", "-c", "trap '' INT; exec \"$@\"", "parvi-cassandra");
+            List.of("sh", "-c", "trap '' INT; exec $(command -v setsid) \"$@\"", "parvi-cassandra");
 
     private final int number;
     private final InetSocketAddress address;
