@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -112,13 +113,20 @@ public record WarmUp(
     private CompletableFuture<Void> startShards(AtomicLong started, BooleanSupplier goesOn) {
         var ids = entities.idsOfAllShards("parvi-warm-up-");
         return CompletableFuture.allOf(types.stream()
-                .map(type -> Futures.inTurn(
-                        ids,
-                        id -> !goesOn.getAsBoolean()
-                                ? Futures.done()
-                                : entities.awaitHead(type, id, -1, ATTEMPT_MAX)
-                                        .thenAccept(head -> started.addAndGet(head < 0 ? 0 : 1))))
+                .map(type -> Futures.inTurn(ids, id -> Futures.repeat(() -> tryShard(type, id, started, goesOn))))
                 .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Returns whether to try again: on a busy machine, the first allocations take longer than an attempt. */
+    private CompletableFuture<Boolean> tryShard(
+            EntityType<?, ?> type, String id, AtomicLong started, BooleanSupplier goesOn) {
+        if (!goesOn.getAsBoolean()) return CompletableFuture.completedFuture(false);
+        return entities.awaitHead(type, id, -1, ATTEMPT_MAX).thenCompose(head -> {
+            if (head < 0)
+                return new CompletableFuture<Boolean>().completeOnTimeout(true, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            started.incrementAndGet();
+            return CompletableFuture.completedFuture(false);
+        });
     }
 
     private static void awaitWarm(CompletableFuture<Void> shards, AtomicLong commands, BooleanSupplier goesOn)
