@@ -6,6 +6,8 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.http.signin.Principal;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.http.tls.TlsFolder;
@@ -215,6 +217,8 @@ public final class ManagementServer implements AutoCloseable {
         try {
             return response.answer();
         } catch (RuntimeException e) {
+            if (Failures.cause(e) instanceof NotServing unavailable)
+                return Answer.problem(503, "not-serving", "Try again later: " + unavailable.getMessage() + ".");
             LOG.error("The management port failed to answer {}", exchange.getRequestURI(), e);
             return Answer.problem(500, "internal", "The node failed to answer. See its log for the reason.");
         }

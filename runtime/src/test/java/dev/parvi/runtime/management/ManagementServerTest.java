@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.entity.NotServing;
 import dev.parvi.http.signin.SecuritySettings;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.http.tls.TlsSettings;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +36,9 @@ class ManagementServerTest {
                 .on("GET", "/ready", () -> Answer.text(200, "text/plain", "ready"))
                 .on("GET", "/fails", () -> {
                     throw new IllegalStateException("on purpose");
+                })
+                .on("GET", "/away", () -> {
+                    throw new CompletionException(new NotServing("the store does not answer"));
                 })
                 .on("PUT", "/quick", request -> Answer.text(200, "text/plain", request.bodyText()))
                 .on("GET", "/one/*", request -> Answer.text(200, "text/plain", request.rest()))
@@ -66,7 +71,7 @@ class ManagementServerTest {
         "GET /any/account/a%2Fb/c?at=3&at=4&x, '200', 'account a/b/c {at=4, x=}'",
         "GET /any/a?at=%zz, 400, Bad Request",
         "DELETE /quick, 405, accepts only",
-        "GET /none, 404, 'the routes are /any/**, /fails, /large, /one/*, /quick, /ready, /slow'",
+        "GET /none, 404, 'the routes are /any/**, /away, /fails, /large, /one/*, /quick, /ready, /slow'",
     })
     void an_unknown_route_is_refused_with_the_existing_ones(String line, int status, String expected)
             throws IOException {
@@ -108,6 +113,7 @@ class ManagementServerTest {
     @Test
     void a_failed_route_returns_an_error() throws IOException {
         assertThat(send("GET /fails", "", "")).contains(" 500 ").contains("See its log for the reason");
+        assertThat(send("GET /away", "", "")).contains(" 503 ").contains("the store does not answer");
     }
 
     @ParameterizedTest
