@@ -45,7 +45,7 @@ public final class Purger implements WorkerLoop {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
     private static final Duration CHECKED_EVERY = Duration.ofSeconds(5);
 
-    /** A store may delete what is behind an old cursor. */
+    /** A store may delete what is behind an old cursor. It is stored more often while the feed has more, so that a failure undoes little. */
     private static final Duration STORED_EVERY = Duration.ofMinutes(1);
 
     /** A purge usually waits for a few attempts. */
@@ -144,8 +144,8 @@ public final class Purger implements WorkerLoop {
             return restEnd;
         round = host.watch(check(now)
                 .thenCompose(current -> read(now))
-                .thenCompose(
-                        hasMore -> purge(now).thenCompose(done -> save(now)).thenApply(done -> hasMore || isDue(now))));
+                .thenCompose(hasMore ->
+                        purge(now).thenCompose(done -> save(hasMore, now)).thenApply(done -> hasMore || isDue(now))));
         return now.after(CHECKED_EVERY);
     }
 
@@ -289,7 +289,7 @@ public final class Purger implements WorkerLoop {
         each.job = null;
     }
 
-    private CompletableFuture<Void> save(Tick now) {
+    private CompletableFuture<Void> save(boolean isBehind, Tick now) {
         var before = Objects.requireNonNull(stored);
         var position = ConsumerPosition.newBuilder()
                 .setCursor(cursor)
@@ -298,7 +298,8 @@ public final class Purger implements WorkerLoop {
                 .build();
         if (position.getHeldList().equals(before.getHeldList())
                 && ((position.equals(before) || host.isQuietSince(now.uptime())) && log.head() > 0
-                        || now.uptime() - storedAt < STORED_EVERY.toMillis())) return Futures.done();
+                        || now.uptime() - storedAt < (isBehind ? CHECKED_EVERY : STORED_EVERY).toMillis()))
+            return Futures.done();
         storedAt = now.uptime();
         return log.write(position).thenAccept(isStored -> stored = isStored ? position : null);
     }

@@ -49,7 +49,10 @@ public final class Worker implements WorkerLoop {
 
     private static final Duration CHECKED_EVERY_IF_HELD = Duration.ofMillis(500);
 
-    /** A store may delete what is behind an old cursor, so the cursor is stored even if there are no events. */
+    /**
+     * A store may delete what is behind an old cursor, so the cursor is stored even if there are no events. A worker that is behind
+     * stores it as often as it checks it, or else each failure of a busy store would undo its progress.
+     */
     private static final Duration STORED_EVERY = Duration.ofMinutes(1);
 
     /** A position lists the held entities, and stores limit its size. The worker reads no more events beyond this one. */
@@ -244,6 +247,7 @@ public final class Worker implements WorkerLoop {
         private long storedAt;
         private long checkedAt;
         private boolean isFull;
+        private boolean isBehind;
         private boolean isCursorValid;
 
         Run(WorkerStart start, Tick now) {
@@ -323,6 +327,7 @@ public final class Worker implements WorkerLoop {
             lanes.offer(page, now.after(SLOW));
             polling.onPage(page, now);
             cursor = page.next();
+            isBehind = !page.isLast();
             isCursorValid = true;
             if (page.isLast()) timers.onFeedEnd(begun, page.delayMillis());
             if (page.isLast() && page.delayMillis() == 0)
@@ -356,7 +361,7 @@ public final class Worker implements WorkerLoop {
             var isDue = lanes.hasChanged()
                     ? age >= Math.max(ageMinMillis, stored.getSerializedSize() / POSITION_BYTES_PER_MILLI)
                             || lanes.size() > stored.getHeldCount() + PAGE
-                    : age >= STORED_EVERY.toMillis()
+                    : age >= (isBehind ? CHECKED_EVERY : STORED_EVERY).toMillis()
                             && !passed.equals(stored.getCursor())
                             && !host.isQuietSince(now.uptime());
             if (isDue || (!changes.isEmpty() && age >= ageMinMillis)) store(now, next);

@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +41,40 @@ class WorkerTest {
         slow.complete(null);
         node.start().pass(1).stop().start().pass(1);
         assertThat(node.received).containsExactly("s/1", "s/1");
+    }
+
+    /** The feed of Cassandra has a part for each second, so a reader may be behind without any event to handle. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_reader_catches_up_although_its_store_fails_every_ten_seconds(boolean isPurger) {
+        var end = 100;
+        var reads = new ArrayList<Runnable>();
+        var reached = new AtomicInteger();
+        var isFailing = new AtomicBoolean();
+        node.start().kill();
+        node.faults.put("feed", arguments -> {
+            var cursor = (String) arguments[2];
+            var next = Math.min(end, cursor.startsWith("part") ? Integer.parseInt(cursor.substring(4)) + 1 : 0);
+            reached.accumulateAndGet(next, Math::max);
+            var page = new CompletableFuture<DeliveryStore.Page>();
+            reads.add(() -> {
+                if (isFailing.get()) page.completeExceptionally(new NotServing("overloaded"));
+                else page.complete(new DeliveryStore.Page(List.of(), List.of(), "part" + next, next == end, 0));
+            });
+            return page;
+        });
+        if (isPurger) node.startPurger();
+        else node.start();
+
+        for (var second = 1; second <= 3 * end; second++) {
+            isFailing.set(second % 10 == 0);
+            var due = List.copyOf(reads);
+            reads.clear();
+            due.forEach(Runnable::run);
+            node.pass(1);
+        }
+
+        assertThat(reached).hasValue(end);
     }
 
     @Test
