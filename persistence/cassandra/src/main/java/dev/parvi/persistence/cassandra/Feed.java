@@ -1,6 +1,5 @@
 package dev.parvi.persistence.cassandra;
 
-import com.datastax.oss.driver.api.core.cql.Row;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntityListing.EntityPage;
@@ -40,6 +39,7 @@ final class Feed {
     private final Requests requests;
     private final FeedCql cql;
     private final Epochs epochs;
+    private final ClosedEpochs closed;
     private final RingWalk walk;
     private final EntityFeedReader entityReader;
     private final CassandraSettings settings;
@@ -58,6 +58,7 @@ final class Feed {
         this.requests = requests;
         this.cql = cql;
         this.epochs = epochs;
+        this.closed = new ClosedEpochs(requests, cql);
         this.walk = walk;
         this.entityReader = entityReader;
         this.settings = settings;
@@ -179,25 +180,17 @@ final class Feed {
 
     private CompletableFuture<Void> readSlice(Page page) {
         var at = page.at;
-        return requests.send(cql.findMarks(at.epoch(), (int) at.place(), at.firstId(), ENTITIES_MAX))
-                .thenCompose(rows -> {
-                    var parts = new ArrayDeque<Part>();
-                    var last = "";
-                    var count = 0;
-                    for (var row : rows.currentPage()) {
-                        count++;
-                        var entity = String.valueOf(row.getString("entity"));
-                        if (!entity.equals(last) && entity.startsWith(page.prefix)) parts.add(part(at, entity, row));
-                        last = entity;
-                    }
-                    var next = count < ENTITIES_MAX ? nextSlice(page) : at.behind(last);
-                    return readAll(page, parts, next);
-                });
-    }
-
-    /** Creates the part from the entity's first announcement in the epoch, which has the lowest revision. */
-    private static Part part(Cursor at, String entity, Row row) {
-        return at.part(entity, row.getLong("bucket"), row.getLong("revision"), at.epoch());
+        return closed.read(at.epoch(), (int) at.place(), at.firstId()).thenCompose(marks -> {
+            var parts = new ArrayDeque<Part>();
+            var last = "";
+            for (var mark : marks) {
+                // The first announcement of an entity in the epoch has its lowest revision.
+                if (!mark.entity().equals(last) && mark.entity().startsWith(page.prefix))
+                    parts.add(at.part(mark.entity(), mark.bucket(), mark.revision(), at.epoch()));
+                last = mark.entity();
+            }
+            return readAll(page, parts, marks.size() < ClosedEpochs.PAGE ? nextSlice(page) : at.behind(last));
+        });
     }
 
     private static Cursor nextSlice(Page page) {

@@ -121,6 +121,31 @@ final class ChangeFeedIT {
     }
 
     @Test
+    void the_readers_of_a_node_share_the_announcements_of_a_closed_epoch_but_no_failure() {
+        var faults = new Faults();
+        try (var store = faults.open(url)) {
+            var start = get(store.feedEnd());
+            new StoreClient(store).append("a/1", 0, "w", "one");
+            new StoreClient(store).append("b/1", 0, "w", "one");
+            OneNode.moveEpoch(keyspace(), Epochs.OPEN + 1, 100);
+            faults.failsReadsOfMarks = true;
+            assertThat(failureOf(store.feed(Slices.ALL, "a/", start, 100))).isNotNull();
+            faults.failsReadsOfMarks = false;
+
+            var first = get(store.feed(Slices.ALL, "a/", start, 1));
+            faults.failsReadsOfMarks = true;
+            var second = get(store.feed(Slices.ALL, "a/", start, 1));
+            faults.failsReadsOfMarks = false;
+            var other = get(store.feed(Slices.ALL, "b/", start, 1));
+
+            assertThat(List.of(first, second, other))
+                    .flatMap(EventStore.FeedPage::events)
+                    .map(EventStore.StoredEvent::entity)
+                    .containsExactly("a/1", "a/1", "b/1");
+        }
+    }
+
+    @Test
     void the_next_revision_after_a_cursor_is_known_while_its_epoch_is_open() {
         try (var store = OneNode.openFast(url)) {
             var client = new StoreClient(store);
@@ -300,6 +325,7 @@ final class ChangeFeedIT {
         volatile CompletableFuture<Void> mayBeSent = CompletableFuture.completedFuture(null);
         volatile boolean isLastRequest;
         volatile boolean holdsEpochReads;
+        volatile boolean failsReadsOfMarks;
         private volatile boolean isSilent;
         private final CompletableFuture<Void> goesOn = new CompletableFuture<>();
         private volatile boolean isHalted;
@@ -341,17 +367,18 @@ final class ChangeFeedIT {
 
         private CqlSession session(CqlSession real) {
             return InterceptedSession.sending(real, request -> {
-                if (isSilent) return CompletableFuture.failedFuture(new IllegalStateException("cut off"));
+                if (isSilent || (failsReadsOfMarks && contains(request, "AND entity >= ?")))
+                    return CompletableFuture.failedFuture(new IllegalStateException("cut off"));
                 if (request instanceof BatchStatement append) return late(append, real);
-                return holdsEpochReads && isReadOfEpoch(request)
+                return holdsEpochReads && contains(request, ".feed_epoch")
                         ? goesOn.thenCompose(on -> real.executeAsync(request))
                         : real.executeAsync(request);
             });
         }
 
-        private static boolean isReadOfEpoch(Object statement) {
+        private static boolean contains(Object statement, String text) {
             return statement instanceof BoundStatement bound
-                    && bound.getPreparedStatement().getQuery().contains(".feed_epoch");
+                    && bound.getPreparedStatement().getQuery().contains(text);
         }
 
         private CompletableFuture<AsyncResultSet> late(BatchStatement append, CqlSession real) {
