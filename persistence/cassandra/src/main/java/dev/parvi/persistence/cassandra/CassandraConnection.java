@@ -76,7 +76,7 @@ public final class CassandraConnection implements AutoCloseable {
 
     private static CqlSession connect(
             CassandraUrl url, CassandraSettings settings, ProgrammaticDriverConfigLoaderBuilder config) {
-        var builder = CqlSession.builder()
+        var builder = WholeFrames.sessionBuilder()
                 .withApplicationName("parvi")
                 .withConfigLoader(config.build())
                 .addContactPoints(url.contactPoints());
