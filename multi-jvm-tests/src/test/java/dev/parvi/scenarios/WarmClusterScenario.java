@@ -67,17 +67,22 @@ class WarmClusterScenario {
 
     private static void requireCallsToOwners(TestCluster cluster) throws IOException {
         var first = cluster.node("A");
-        var ownedByFirst =
-                IntStream.range(0, ACCOUNTS).filter(n -> owns(first, "a" + n)).count();
-        assertThat(ownedByFirst).isBetween(1L, ACCOUNTS - 1L);
+        var second = cluster.node("B");
         try (var client = ParviClient.connect(
                 cluster.nodes().stream().map(TestNode::url).map(URI::create).toArray(URI[]::new))) {
             Bank.eventually().until(() -> {
+                // Shards may still move, and a request that is repeated counts twice.
+                var owned = IntStream.range(0, ACCOUNTS)
+                        .filter(n -> owns(first, "a" + n))
+                        .count();
                 var before = deposits(first);
-                var ofAll = before + deposits(cluster.node("B")) + ACCOUNTS;
+                var ofAll = before + deposits(second) + ACCOUNTS;
                 depositToAll(client);
-                Bank.eventually().until(() -> deposits(first) + deposits(cluster.node("B")) == ofAll);
-                return deposits(first) - before == ownedByFirst;
+                Bank.eventually().until(() -> deposits(first) + deposits(second) >= ofAll);
+                return owned > 0
+                        && owned < ACCOUNTS
+                        && deposits(first) == before + owned
+                        && deposits(first) + deposits(second) == ofAll;
             });
 
             var balance = new Bank(first).balance("a0");

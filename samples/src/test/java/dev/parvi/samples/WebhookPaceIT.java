@@ -62,9 +62,10 @@ final class WebhookPaceIT {
                 head.append((char) new DataInputStream(socket.getInputStream()).readByte());
             var body = socket.getInputStream().readNBytes(Integer.parseInt(find(LENGTH, head.toString())));
             var subject = find(SUBJECT, new String(body, UTF_8));
+            var current = response;
             subjects.add(subject);
             socket.getOutputStream()
-                    .write(("HTTP/1.1 " + response.apply(subject) + "\r\nConnection: close\r\n\r\n").getBytes(UTF_8));
+                    .write(("HTTP/1.1 " + current.apply(subject) + "\r\nConnection: close\r\n\r\n").getBytes(UTF_8));
             return socket;
         }
     }
