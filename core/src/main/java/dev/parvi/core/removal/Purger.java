@@ -296,8 +296,9 @@ public final class Purger implements WorkerLoop {
                 .addAllHeld(Positions.shortened(
                         waiting.values().stream().map(each -> each.held.build()).toList()))
                 .build();
+        var rests = !isBehind && host.isQuietSince(now.uptime());
         if (position.getHeldList().equals(before.getHeldList())
-                && ((position.equals(before) || host.isQuietSince(now.uptime())) && log.head() > 0
+                && ((position.equals(before) || rests) && log.head() > 0
                         || now.uptime() - storedAt < (isBehind ? CHECKED_EVERY : STORED_EVERY).toMillis()))
             return Futures.done();
         storedAt = now.uptime();

@@ -363,7 +363,7 @@ public final class Worker implements WorkerLoop {
                             || lanes.size() > stored.getHeldCount() + PAGE
                     : age >= (isBehind ? CHECKED_EVERY : STORED_EVERY).toMillis()
                             && !passed.equals(stored.getCursor())
-                            && !host.isQuietSince(now.uptime());
+                            && (isBehind || !host.isQuietSince(now.uptime()));
             if (isDue || (!changes.isEmpty() && age >= ageMinMillis)) store(now, next);
             else next.accept(now);
         }

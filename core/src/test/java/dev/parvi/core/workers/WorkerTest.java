@@ -51,7 +51,7 @@ class WorkerTest {
         var reads = new ArrayList<Runnable>();
         var reached = new AtomicInteger();
         var isFailing = new AtomicBoolean();
-        node.start().kill();
+        node.start().kill().quietSince = 0;
         node.faults.put("feed", arguments -> {
             var cursor = (String) arguments[2];
             var next = Math.min(end, cursor.startsWith("part") ? Integer.parseInt(cursor.substring(4)) + 1 : 0);
