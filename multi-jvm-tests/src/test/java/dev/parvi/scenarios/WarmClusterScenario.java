@@ -70,7 +70,7 @@ class WarmClusterScenario {
         var second = cluster.node("B");
         try (var client = ParviClient.connect(
                 cluster.nodes().stream().map(TestNode::url).map(URI::create).toArray(URI[]::new))) {
-            Bank.eventually().until(() -> {
+            Bank.eventually().untilAsserted(() -> {
                 // Shards may still move, and a request that is repeated counts twice.
                 var owned = IntStream.range(0, ACCOUNTS)
                         .filter(n -> owns(first, "a" + n))
@@ -79,10 +79,9 @@ class WarmClusterScenario {
                 var ofAll = before + deposits(second) + ACCOUNTS;
                 depositToAll(client);
                 Bank.eventually().until(() -> deposits(first) + deposits(second) >= ofAll);
-                return owned > 0
-                        && owned < ACCOUNTS
-                        && deposits(first) == before + owned
-                        && deposits(first) + deposits(second) == ofAll;
+                assertThat(owned).isBetween(1L, ACCOUNTS - 1L);
+                assertThat(deposits(first)).isEqualTo(before + owned);
+                assertThat(deposits(first) + deposits(second)).isEqualTo(ofAll);
             });
 
             var balance = new Bank(first).balance("a0");

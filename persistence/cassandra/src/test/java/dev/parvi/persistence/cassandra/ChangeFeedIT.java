@@ -124,17 +124,18 @@ final class ChangeFeedIT {
     void the_readers_of_a_node_share_the_announcements_of_a_closed_epoch_but_no_failure() {
         var faults = new Faults();
         try (var store = faults.open(url)) {
+            var slice = new Slices(Slices.of("a/1"), Slices.of("a/1"));
             var start = get(store.feedEnd());
             new StoreClient(store).append("a/1", 0, "w", "one");
             new StoreClient(store).append("b/1", 0, "w", "one");
             OneNode.moveEpoch(keyspace(), Epochs.OPEN + 1, 100);
             faults.failsReadsOfMarks = true;
-            assertThat(failureOf(store.feed(Slices.ALL, "a/", start, 100))).isNotNull();
+            assertThat(failureOf(store.feed(slice, "a/", start, 100))).isNotNull();
             faults.failsReadsOfMarks = false;
 
-            var first = get(store.feed(Slices.ALL, "a/", start, 1));
+            var first = get(store.feed(slice, "a/", start, 1));
             faults.failsReadsOfMarks = true;
-            var second = get(store.feed(Slices.ALL, "a/", start, 1));
+            var second = get(store.feed(slice, "a/", start, 1));
             faults.failsReadsOfMarks = false;
             var other = get(store.feed(Slices.ALL, "b/", start, 1));
 
