@@ -138,8 +138,21 @@ final class FinalOutcomes<P> {
         abandonUndecided(pending -> owner.refuse(pending, new NotServing("the key could not be looked up")));
     }
 
+    /** A sender repeats its command after each deadline. If every attempt got a round, a slow store would never reach one that is still awaited. */
+    private void refuseReplaced() {
+        var later = new HashSet<String>();
+        for (var each = waiting.descendingIterator(); each.hasNext(); ) {
+            var pending = each.next();
+            var command = owner.command(pending);
+            if (later.add(command.idempotencyKey()) || !owner.now().isAfter(command.deadline())) continue;
+            each.remove();
+            owner.refuse(pending, new NotServing("the deadline passed before the command ran"));
+        }
+    }
+
     /** Further commands with the same key wait for the next round, which finds the outcome of the first. */
     private void lookUp() {
+        refuseReplaced();
         var keys = new HashSet<String>();
         for (var each = waiting.iterator(); each.hasNext() && lookingUp.size() < ROUND_COMMANDS_MAX; ) {
             var pending = each.next();

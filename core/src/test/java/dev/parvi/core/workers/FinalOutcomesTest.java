@@ -54,6 +54,19 @@ class FinalOutcomesTest {
     }
 
     @Test
+    void attempts_that_their_sender_has_replaced_do_not_delay_the_current_one() {
+        node.add("a", 100).ask(TAKE);
+        for (var n = 0; n < 3; n++) node.ask(command("a", "Add", 1, "later" + n));
+        var copy = new LedgerCopy(node.store, "a");
+        var late = new ArrayList<CompletableFuture<CommandOutcome>>();
+        for (var n = 0; n < 20; n++) late.add(copy.enqueue(TAKE, Instant.EPOCH));
+
+        assertThat(copy.ask(TAKE)).isEqualTo(new Completed(2, total(30), true));
+        assertThat(copy.lookUps).isEqualTo(1);
+        assertThat(late).allMatch(answer -> answer.join() instanceof NotServing);
+    }
+
+    @Test
     void the_rejection_of_a_client_is_decided_again_and_not_stored() {
         assertThat(node.ask(command("a", "Take", 70, "key"))).isInstanceOf(Rejection.class);
         node.add("a", 100);

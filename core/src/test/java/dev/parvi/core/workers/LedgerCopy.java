@@ -35,6 +35,7 @@ final class LedgerCopy implements Owner<LedgerCopy.Call>, CommandPipeline.Archiv
     private final Queue<Runnable> mailbox = new ArrayDeque<>();
     private final Queue<Runnable> appends = new ArrayDeque<>();
     private boolean hasFailed;
+    int lookUps;
 
     record Call(EntityCommand command, CompletableFuture<CommandOutcome> answer) {}
 
@@ -75,7 +76,11 @@ final class LedgerCopy implements Owner<LedgerCopy.Call>, CommandPipeline.Archiv
 
     /** Adds the command to the mailbox. */
     CompletableFuture<CommandOutcome> enqueue(EntityCommand command) {
-        var call = new Call(command.withDeadline(Instant.MAX), new CompletableFuture<>());
+        return enqueue(command, Instant.MAX);
+    }
+
+    CompletableFuture<CommandOutcome> enqueue(EntityCommand command, Instant deadline) {
+        var call = new Call(command.withDeadline(deadline), new CompletableFuture<>());
         mailbox.add(() -> sequencer.submit(call));
         return call.answer;
     }
@@ -112,6 +117,7 @@ final class LedgerCopy implements Owner<LedgerCopy.Call>, CommandPipeline.Archiv
     @Override
     public CompletableFuture<Optional<OutcomeRecord>> find(
             String entity, String key, Predicate<OutcomeRecord> isWanted) {
+        lookUps++;
         return logs.find(entity, key, Long.MAX_VALUE)
                 .thenApply(found -> found.stream()
                         .map(entry -> OutcomeRecords.in(entry.event()))
