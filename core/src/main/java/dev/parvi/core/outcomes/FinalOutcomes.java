@@ -14,12 +14,14 @@ import dev.parvi.protobuf.OutcomeRecord;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -138,29 +140,24 @@ final class FinalOutcomes<P> {
         abandonUndecided(pending -> owner.refuse(pending, new NotServing("the key could not be looked up")));
     }
 
-    /** A sender repeats its command after each deadline. If every attempt got a round, a slow store would never reach one that is still awaited. */
-    private void refuseReplaced() {
-        var later = new HashSet<String>();
-        for (var each = waiting.descendingIterator(); each.hasNext(); ) {
+    /**
+     * The attempts of a command share a look-up. If each took a round, a slow store would answer only those that their sender has given up. Another
+     * command with the same key waits for the next round, which finds the outcome of the first.
+     */
+    private void lookUp() {
+        var searches = new HashMap<String, Search>();
+        var found = new ArrayList<CompletableFuture<Optional<OutcomeRecord>>>();
+        for (var each = waiting.iterator(); each.hasNext(); ) {
             var pending = each.next();
             var command = owner.command(pending);
-            if (later.add(command.idempotencyKey()) || !owner.now().isAfter(command.deadline())) continue;
-            each.remove();
-            owner.refuse(pending, new NotServing("the deadline passed before the command ran"));
-        }
-    }
-
-    /** Further commands with the same key wait for the next round, which finds the outcome of the first. */
-    private void lookUp() {
-        refuseReplaced();
-        var keys = new HashSet<String>();
-        for (var each = waiting.iterator(); each.hasNext() && lookingUp.size() < ROUND_COMMANDS_MAX; ) {
-            var pending = each.next();
-            if (!keys.add(KeySpelling.unquoted(owner.command(pending).idempotencyKey()))) continue;
+            var key = KeySpelling.unquoted(command.idempotencyKey());
+            if (searches.size() == ROUND_COMMANDS_MAX && !searches.containsKey(key)) continue;
+            var search = searches.computeIfAbsent(key, first -> new Search(command, find(command)));
+            if (!search.isFor(command)) continue;
             lookingUp.add(pending);
+            found.add(search.result);
             each.remove();
         }
-        var found = lookingUp.stream().map(owner::command).map(this::find).toList();
         owner.when(CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new)), (done, failure) -> {
             if (failure != null) refuseAll();
             if (lookingUp.isEmpty()) nextRound();
@@ -189,6 +186,7 @@ final class FinalOutcomes<P> {
         var earlierStored = new CompletableFuture<Void>();
         sequencer.whenStored(() -> earlierStored.complete(null));
         var later = new ArrayList<P>();
+        var isFull = false;
         for (var n = 0; n < commands.size(); n++) {
             var pending = commands.get(n);
             owner.onLookedUp(pending);
@@ -197,7 +195,11 @@ final class FinalOutcomes<P> {
                         pending,
                         pipeline.recall(owner.command(pending), found.get(n).get()),
                         0);
-            else if (!later.isEmpty() || !round.add(pending)) later.add(pending);
+            else if (round.keys.contains(owner.command(pending).idempotencyKey())) later.add(pending);
+            else if (isFull || !round.add(pending)) {
+                isFull = true;
+                later.add(pending);
+            }
         }
         for (var n = later.size() - 1; n >= 0; n--) waiting.addFirst(later.get(n));
         if (round.events.isEmpty() && unstored.isEmpty()) nextRound();
@@ -248,6 +250,9 @@ final class FinalOutcomes<P> {
         private final List<OutcomeRecord> outcomes = new ArrayList<>();
         private final List<EventRecord> events = new ArrayList<>();
 
+        /** Those that have got an outcome. Their further attempts find it in the next round. */
+        private final Set<String> keys = new HashSet<>();
+
         /** By log, those that the decided commands have carried. */
         private final Map<String, LogAppend> steps = new LinkedHashMap<>(2);
 
@@ -263,6 +268,7 @@ final class FinalOutcomes<P> {
             var decision = owner.decide(pending);
             decided++;
             if (decision instanceof Decision.Append append) {
+                keys.add(command.idempotencyKey());
                 events.addAll(append.events());
                 if (step != null) steps.put(step.log(), step);
                 append.events().forEach(event -> bytes += event.getSerializedSize());
@@ -283,6 +289,7 @@ final class FinalOutcomes<P> {
             if (!pipeline.isDeleted()) outcomes.add(record);
             else if (!command.origin().isWebhook()) outcomes.add(OutcomeRecords.erased(record));
             if (step != null) steps.put(step.log(), step);
+            keys.add(command.idempotencyKey());
             bytes += record.getSerializedSize();
             unstored.add(new Answer<>(pending, outcome));
             return true;
@@ -308,6 +315,14 @@ final class FinalOutcomes<P> {
             return head.thenCompose(stored -> stored == revision
                     ? read.next(revision, outcomes, events).store(List.copyOf(steps.values()))
                     : CompletableFuture.completedFuture(Optional.empty()));
+        }
+    }
+
+    private record Search(EntityCommand first, CompletableFuture<Optional<OutcomeRecord>> result) {
+        boolean isFor(EntityCommand attempt) {
+            return first.equals(attempt.withDeadline(first.deadline())
+                    .withTrace(first.trace())
+                    .withStep(first.step()));
         }
     }
 

@@ -54,16 +54,52 @@ class FinalOutcomesTest {
     }
 
     @Test
-    void attempts_that_their_sender_has_replaced_do_not_delay_the_current_one() {
+    void waiting_attempts_of_a_command_share_a_look_up() {
         node.add("a", 100).ask(TAKE);
-        for (var n = 0; n < 3; n++) node.ask(command("a", "Add", 1, "later" + n));
-        var copy = new LedgerCopy(node.store, "a");
-        var late = new ArrayList<CompletableFuture<CommandOutcome>>();
-        for (var n = 0; n < 20; n++) late.add(copy.enqueue(TAKE, Instant.EPOCH));
+        var copy = copyThatHasForgottenKeys();
+        var attempts = enqueueAttemptsOfTake(copy);
 
         assertThat(copy.ask(TAKE)).isEqualTo(new Completed(2, total(30), true));
         assertThat(copy.lookUps).isEqualTo(1);
-        assertThat(late).allMatch(answer -> answer.join() instanceof NotServing);
+        assertThat(attempts).allMatch(answer -> answer.join().equals(new Completed(2, total(30), true)));
+    }
+
+    @Test
+    void of_waiting_attempts_the_first_in_time_is_decided_and_the_others_get_its_outcome() {
+        node.add("a", 200);
+        var copy = copyThatHasForgottenKeys();
+        var attempts = enqueueAttemptsOfTake(copy);
+
+        assertThat(copy.ask(TAKE)).isEqualTo(new Completed(5, total(133), true));
+        assertThat(copy.lookUps).isLessThanOrEqualTo(1);
+        assertThat(attempts.subList(0, 10)).allMatch(answer -> answer.join() instanceof NotServing);
+        assertThat(attempts.get(10).join()).isEqualTo(new Completed(5, total(133), false));
+        assertThat(copy.total()).isEqualTo(133);
+    }
+
+    @Test
+    void an_attempt_is_not_decided_again_in_the_round_that_has_rejected_it() {
+        var copy = new LedgerCopy(node.store, "a");
+        var first = copy.enqueue(TAKE);
+        var deposit = copy.enqueue(ofConsumer("Add", 100, "deposit"));
+
+        assertThat(copy.ask(TAKE)).isInstanceOf(Rejection.class);
+        assertThat(first.join()).isInstanceOf(Rejection.class);
+        assertThat(deposit.join()).isEqualTo(new Completed(1, total(100), false));
+        assertThat(copy.total()).isEqualTo(100);
+    }
+
+    private LedgerCopy copyThatHasForgottenKeys() {
+        for (var n = 0; n < 3; n++) node.ask(command("a", "Add", 1, "later" + n));
+        return new LedgerCopy(node.store, "a");
+    }
+
+    /** The deadlines of the first ten have passed. */
+    private static List<CompletableFuture<CommandOutcome>> enqueueAttemptsOfTake(LedgerCopy copy) {
+        var attempts = new ArrayList<CompletableFuture<CommandOutcome>>();
+        for (var n = -10; n < 10; n++)
+            attempts.add(copy.enqueue(TAKE, copy.now().plusSeconds(n)));
+        return attempts;
     }
 
     @Test
