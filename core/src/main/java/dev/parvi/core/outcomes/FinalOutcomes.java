@@ -66,7 +66,7 @@ final class FinalOutcomes<P> {
     }
 
     void submit(P pending) {
-        if (waiting.size() >= Sequencer.WAITING_MAX) {
+        if (waiting.size() + lookingUp.size() >= Sequencer.WAITING_MAX) {
             owner.refuse(pending, new NotServing("too many commands of consumers wait for this entity"));
             return;
         }
@@ -140,11 +140,24 @@ final class FinalOutcomes<P> {
         abandonUndecided(pending -> owner.refuse(pending, new NotServing("the key could not be looked up")));
     }
 
+    /** Expired attempts that have a later one would fill the queue, and the step that they carry may be outdated. */
+    private void refuseReplaced() {
+        var later = new HashSet<String>();
+        for (var each = waiting.descendingIterator(); each.hasNext(); ) {
+            var pending = each.next();
+            var command = owner.command(pending);
+            if (later.add(command.idempotencyKey()) || !owner.now().isAfter(command.deadline())) continue;
+            each.remove();
+            owner.refuse(pending, new NotServing("the deadline passed before the command ran"));
+        }
+    }
+
     /**
      * The attempts of a command share a look-up. If each took a round, a slow store would answer only those that their sender has given up. Another
      * command with the same key waits for the next round, which finds the outcome of the first.
      */
     private void lookUp() {
+        refuseReplaced();
         var searches = new HashMap<String, Search>();
         var found = new ArrayList<CompletableFuture<Optional<OutcomeRecord>>>();
         for (var each = waiting.iterator(); each.hasNext(); ) {
@@ -286,10 +299,11 @@ final class FinalOutcomes<P> {
                     ? OutcomeRecords.of(command, completed.reply(), completed.revision(), owner.now())
                     : OutcomeRecords.of(command, (Rejection) outcome, before.shownRevision(), owner.now());
             // A tombstone is final anyway. If clients could add to the log after it, they could interrupt each purge.
-            if (!pipeline.isDeleted()) outcomes.add(record);
-            else if (!command.origin().isWebhook()) outcomes.add(OutcomeRecords.erased(record));
+            if (!pipeline.isDeleted() || !command.origin().isWebhook()) {
+                outcomes.add(pipeline.isDeleted() ? OutcomeRecords.erased(record) : record);
+                keys.add(command.idempotencyKey());
+            }
             if (step != null) steps.put(step.log(), step);
-            keys.add(command.idempotencyKey());
             bytes += record.getSerializedSize();
             unstored.add(new Answer<>(pending, outcome));
             return true;

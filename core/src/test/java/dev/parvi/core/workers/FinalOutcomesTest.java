@@ -61,7 +61,9 @@ class FinalOutcomesTest {
 
         assertThat(copy.ask(TAKE)).isEqualTo(new Completed(2, total(30), true));
         assertThat(copy.lookUps).isEqualTo(1);
-        assertThat(attempts).allMatch(answer -> answer.join().equals(new Completed(2, total(30), true)));
+        assertThat(attempts.subList(0, 10)).allMatch(answer -> answer.join() instanceof NotServing);
+        assertThat(attempts.subList(10, 20))
+                .allMatch(answer -> answer.join().equals(new Completed(2, total(30), true)));
     }
 
     @Test
