@@ -50,18 +50,19 @@ final class JavaBuild {
                 .map(project::resolve)
                 .toList();
         java.compile(sources, options(), classPath, classes);
-        list(classes, classPath);
+        list(classes, generated.resolve(CLASSES), classPath);
         var toRun =
                 new ArrayList<>(List.of(classes, project.resolve(ProjectFiles.RESOURCES), generated.resolve(CLASSES)));
         toRun.addAll(MavenRun.toRun(generated.resolve(LIBRARIES)));
         return toRun;
     }
 
-    private void list(Path classes, List<Path> classPath) throws BuildFailure, IOException {
+    /** Searches the same classes as the build does. The entity of a process is among the generated ones. */
+    private void list(Path classes, Path generated, List<Path> classPath) throws BuildFailure, IOException {
         var urls = new URL[classPath.size()];
         for (var i = 0; i < urls.length; i++) urls[i] = classPath.get(i).toUri().toURL();
         try (var libraries = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader())) {
-            var found = new ProjectClasses(List.of(classes), libraries);
+            var found = new ProjectClasses(List.of(classes, generated), libraries);
             var mistakes = UNCHECKED.matcher(pom()).find() ? List.<String>of() : found.mistakes();
             if (!mistakes.isEmpty()) throw new BuildFailure(String.join("\n", mistakes));
             found.list(classes);

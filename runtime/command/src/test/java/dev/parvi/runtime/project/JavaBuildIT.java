@@ -1,0 +1,59 @@
+package dev.parvi.runtime.project;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.parvi.protobuf.ProtoBuild;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JavaBuildIT {
+    @TempDir
+    Path project;
+
+    @Test
+    void the_generated_entity_of_a_process_is_listed() throws Exception {
+        var generated = Files.createDirectories(project.resolve("target/generated-sources"));
+        Files.writeString(generated.resolve("order.proto"), """
+                syntax = "proto3";
+                package shop;
+                import "parvi/v1/options.proto";
+                option java_package = "shop";
+                option java_multiple_files = true;
+                service Order { option (parvi.v1.process) = {keep: "1d"}; rpc Run(Note) returns (Note); }
+                message Note {}
+                """);
+        ProtoBuild.generate(generated, "order.proto");
+        var source = ProjectFiles.JAVA.resolve("Order.java");
+        Files.createDirectories(project.resolve(ProjectFiles.JAVA));
+        var file = Files.writeString(project.resolve(source), """
+                package shop;
+                public class Order extends OrderProcess {
+                    protected Note run(Note note, dev.parvi.process.ProcessContext process) { return note; }
+                }
+                """);
+
+        var classPath = new JavaBuild(project, mavenThatOnlyListsLibraries())
+                .compile(Map.of(source, new ProjectFiles.Stamp(Files.getLastModifiedTime(file), Files.size(file))));
+
+        var services = classPath.get(0).resolve("META-INF/services");
+        assertThat(services.resolve("dev.parvi.entity.EventConsumer")).hasContent("shop.Order");
+        assertThat(services.resolve("dev.parvi.entity.Entity")).hasContent("shop.OrderEntity");
+    }
+
+    private MavenRun mavenThatOnlyListsLibraries() throws Exception {
+        Files.writeString(project.resolve(ProjectFiles.POM), "<project/>");
+        var libraries = Stream.of(System.getProperty("java.class.path", "").split(File.pathSeparator, -1));
+        Files.write(
+                project.resolve("libraries"),
+                libraries.map(each -> "a:b:compile:" + each).toList());
+        var wrapper =
+                Files.writeString(project.resolve("mvnw"), "#!/bin/sh\ncp libraries target/dev/draft/dependencies\n");
+        assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+        return new MavenRun(project, new ToolRun(project));
+    }
+}
