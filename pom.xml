@@ -501,8 +501,10 @@
               <quiet>true</quiet>
               <sourceFileIncludes>
                 <sourceFileInclude>dev/parvi/entity/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/process/*.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/client/*.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/node/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/spring/*.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/testkit/*.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/testkit/cluster/*.java</sourceFileInclude>
               </sourceFileIncludes>
