@@ -1,5 +1,6 @@
 package dev.parvi.core.inspection;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
@@ -70,10 +71,12 @@ final class StateDifference {
     private static Optional<String> betweenValues(String path, Object before, Object now) {
         if (before instanceof Message earlier && now instanceof Message later)
             return between(earlier, later).map(inner -> path + "." + inner);
-        return text(before).equals(text(now)) ? Optional.empty() : Optional.of(path);
+        return bytes(before).equals(bytes(now)) ? Optional.empty() : Optional.of(path);
     }
 
-    private static String text(Object value) {
-        return value instanceof EnumValueDescriptor named ? "" + named.getNumber() : value.toString();
+    private static ByteString bytes(Object value) {
+        if (value instanceof ByteString bytes) return bytes;
+        return ByteString.copyFromUtf8(
+                value instanceof EnumValueDescriptor named ? "" + named.getNumber() : value.toString());
     }
 }
