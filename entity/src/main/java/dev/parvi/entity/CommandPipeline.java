@@ -55,6 +55,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     private Version<S, E> version;
     private long storeGeneration;
     private BooleanSupplier namesEvents = () -> true;
+    private BooleanSupplier shortensKeys = () -> true;
 
     /** Null unless the type has retention, or had it when the events were stored. */
     private @Nullable Checkpoints checkpoints;
@@ -81,6 +82,11 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     /** Names new events only while the condition holds: while no consumer of an earlier release can get them. It always holds otherwise. */
     public void nameEventsWhile(BooleanSupplier condition) {
         namesEvents = condition;
+    }
+
+    /** Like {@link #nameEventsWhile}, for {@link EventRecord#getShortKeys}. */
+    public void shortenKeysWhile(BooleanSupplier condition) {
+        shortensKeys = condition;
     }
 
     /** Returns the generation of the next event. Revisions must grow, so it is never lower than that of the last one. */
@@ -419,6 +425,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
                 .setPrincipal(command.principal())
                 .setTrace(command.trace())
                 .setGeneration(nextGeneration())
+                .setShortKeys(!this.type.isProcess() && shortensKeys.getAsBoolean())
                 .setForgotten(forgotten());
     }
 

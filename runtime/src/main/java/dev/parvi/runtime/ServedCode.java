@@ -61,6 +61,7 @@ record ServedCode(
     List<String> roles(NodeSettings settings) {
         var roles = new ArrayList<>(IndexBuilder.roles(entities));
         roles.addAll(RetentionTask.roles(types()));
+        roles.add(MemberRoles.SHORT_KEYS);
         roles.add(Consumers.EARLY_ROLE);
         roles.add(MemberRoles.EVENT_NAMES);
         if (settings.consumerWorkers() > DeliveryStore.WORKERS) roles.add(Consumers.DIVISION_ROLE);

@@ -8,6 +8,9 @@ public final class MemberRoles {
     /** The role of a node whose consumers take their keys from the names of events. Others would give such an event a second key. */
     public static final String EVENT_NAMES = "event-names";
 
+    /** The role of a node whose consumers shorten the keys that do not fit into a header. Others would give such an event a second key. */
+    public static final String SHORT_KEYS = "short-keys";
+
     private MemberRoles() {}
 
     /** Returns whether every member has the role, also those that are joining or leaving. Thread-safe. */

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ final class NodeEntities {
     private final Ownership ownership;
     private final LongSupplier generation;
     private final BooleanSupplier namesEvents;
+    private final BooleanSupplier shortensKeys;
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
     private final ConcurrentHashMap<String, EntityMetrics> metrics = new ConcurrentHashMap<>();
@@ -51,7 +53,7 @@ final class NodeEntities {
             DeliveryStore store,
             Ownership ownership,
             LongSupplier generation,
-            BooleanSupplier namesEvents) {
+            Predicate<String> allHaveRole) {
         this.store = store;
         this.settings = settings;
         this.throughShardEveryNanos = settings.passivateAfter().toNanos() / THROUGH_SHARD_FRACTION;
@@ -59,7 +61,8 @@ final class NodeEntities {
         this.archive = archive;
         this.ownership = ownership;
         this.generation = generation;
-        this.namesEvents = namesEvents;
+        this.namesEvents = () -> allHaveRole.test(MemberRoles.EVENT_NAMES);
+        this.shortensKeys = () -> allHaveRole.test(MemberRoles.SHORT_KEYS);
         this.running = new RunningCode(this::metrics, settings.slowAfter());
         this.quarantine = new Quarantine(settings.quarantineRetry());
     }
@@ -80,6 +83,7 @@ final class NodeEntities {
     void prepare(CommandPipeline<?, ?> recovered) {
         recovered.useGeneration(generation.getAsLong());
         recovered.nameEventsWhile(namesEvents);
+        recovered.shortenKeysWhile(shortensKeys);
     }
 
     /** Returns whether {@link #ifOwner} has nothing to wait for. */

@@ -84,12 +84,7 @@ public final class ShardedEntities implements EntityClient {
             Ownership ownership,
             LongSupplier generation) {
         var node = new NodeEntities(
-                settings,
-                archive,
-                store,
-                ownership,
-                generation,
-                () -> MemberRoles.allHave(system, MemberRoles.EVENT_NAMES));
+                settings, archive, store, ownership, generation, role -> MemberRoles.allHave(system, role));
         entities.forEach(entity -> EntityRegistry.ID.get(system).add(entity.type()));
         var regions = entities.stream()
                 .collect(Collectors.toUnmodifiableMap(

@@ -128,7 +128,7 @@ public final class ConsumerScenario<E extends Message> {
 
     private ConsumerScenario<E> deliver(EventRecord.Builder record) {
         sent.clear();
-        record.setTimeMillis(now.toEpochMilli());
+        record.setTimeMillis(now.toEpochMilli()).setShortKeys(true);
         var delivery = new InMemoryDelivery(consumer, id, ++revision, record.build(), new Receivers(), this::state);
         var first = delivery.run();
         if (repeats) repeat(delivery, first);

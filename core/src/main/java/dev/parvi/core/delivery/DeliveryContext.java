@@ -188,7 +188,7 @@ public final class DeliveryContext implements ProcessHost {
 
     @Override
     public String key() {
-        return key;
+        return EventKeys.external(consumer.name(), stored);
     }
 
     @Override

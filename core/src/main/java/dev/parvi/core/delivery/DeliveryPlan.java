@@ -148,10 +148,9 @@ final class DeliveryPlan {
     private String describe(PlannedStep step) {
         if (step.getReceiver().equals(StepRun.RECEIVER))
             return "the step \"" + step.getName().substring(1) + "\""
-                    + (steps.isOfNamedEvent() && step.getMethod().isEmpty()
-                            ? " of an earlier release, which had the key "
-                                    + context.origin().name()
-                            : "");
+                    + steps.otherKeyOf(step)
+                            .map(key -> " of an earlier release, which had the key " + key)
+                            .orElse("");
         return (step.getDigest().isEmpty() ? "a command" : "a scheduled " + step.getMethod()) + " for "
                 + step.getReceiver();
     }

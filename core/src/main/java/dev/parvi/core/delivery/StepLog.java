@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public final class StepLog {
     static final int CARRIED_BYTES_MAX = 16 << 10;
 
     private final WorkerHost host;
+    private final String consumer;
     private final String log;
     private final DeliveryContext context;
     private final Set<PlannedStep> recorded = new LinkedHashSet<>();
@@ -60,6 +62,7 @@ public final class StepLog {
     StepLog(WorkerHost host, String consumer, DeliveryContext context) {
         this.host = host;
         this.log = DataKind.STEPS.logOf(consumer, context.stored().log());
+        this.consumer = consumer;
         this.context = context;
     }
 
@@ -67,8 +70,17 @@ public final class StepLog {
         return context.revision() + (context.startsFromState() ? OF_START : "");
     }
 
-    boolean isOfNamedEvent() {
-        return EventKeys.isNamed(context.stored());
+    /** Returns what the log has in place of a method for the steps of this event. */
+    String formOfKey() {
+        if (EventKeys.isShortened(context.key())) return StepRun.WITH_DIGEST;
+        return EventKeys.isNamed(context.stored()) ? StepRun.WITH_NAME : "";
+    }
+
+    /** Returns the key with which an earlier release has begun the step, if it differs. */
+    Optional<String> otherKeyOf(PlannedStep step) {
+        if (step.getMethod().equals(formOfKey())) return Optional.empty();
+        return Optional.of(
+                step.getMethod().isEmpty() ? context.origin().name() : EventKeys.of(consumer, context.stored()));
     }
 
     /** Returns the place of the event that an entry follows from. A damaged entry has none, and counts as the earliest. */

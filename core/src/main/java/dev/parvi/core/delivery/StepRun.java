@@ -26,6 +26,9 @@ final class StepRun {
      */
     static final String WITH_NAME = "named";
 
+    /** Like {@link #WITH_NAME}, for a key that was replaced by its digest. */
+    static final String WITH_DIGEST = "shortened";
+
     private final WorkerHost host;
     private final Activity delivery;
     private final StepLog steps;
@@ -51,8 +54,10 @@ final class StepRun {
     }
 
     Intent intent() {
-        var planned = PlannedStep.newBuilder().setReceiver(RECEIVER).setName(step.storedName());
-        if (steps.isOfNamedEvent()) planned.setMethod(WITH_NAME);
+        var planned = PlannedStep.newBuilder()
+                .setReceiver(RECEIVER)
+                .setName(step.storedName())
+                .setMethod(steps.formOfKey());
         return new Intent(planned.build(), answersBefore, step.toString(), null);
     }
 

@@ -122,10 +122,10 @@ public final class LostSteps {
         if (lost.isPresent() && lost.get().has(ProcessEvent.getDefaultInstance()))
             return ofProcess(cause, results, ofAllEvents);
         var again = event(current, cause).or(() -> at(current, entity, repetition.applyAsLong(cause)));
-        var oldKey = lost.map(event -> EventKeys.of(consumer, event)).orElse("");
+        var oldKey = lost.map(event -> EventKeys.external(consumer, event)).orElse("");
         var hasOtherKey = lost.isPresent()
-                && again.map(event -> !EventKeys.of(consumer, event).equals(oldKey))
-                        .orElse(!EventKeys.isNamed(lost.get()));
+                && again.map(event -> !EventKeys.external(consumer, event).equals(oldKey))
+                        .orElse(!EventKeys.isRepeatable(consumer, lost.get()));
         var done = resultsIn(again.map(event -> entries(log, event.shownRevision() + key.replaceAll("\\d", "")))
                 .orElse(List.of()));
         var steps = new ArrayList<Step>();

@@ -84,6 +84,29 @@ class EventKeysTest {
                 .isEqualTo(restored.deliver(event));
     }
 
+    @Test
+    void keys_fit_into_a_header_whatever_the_id_is() throws Exception {
+        var keys = new ArrayList<String>();
+        for (var id : List.of("tür-7", "tör-7", "注文-7", "a", "a ", "x".repeat(300), "x".repeat(301)))
+            for (var key : List.of("k", "")) keys.addAll(lost.run(command(id, "Add", 1, key)));
+
+        assertThat(keys).doesNotHaveDuplicates().allMatch(key -> key.matches("[!-~]{1,255}"));
+    }
+
+    @Test
+    void an_event_of_an_earlier_release_keeps_its_long_key_and_all_other_keys_are_the_same() throws Exception {
+        var command = command("order-tür", "Add", 10, "k");
+        lost.shortensKeys = false;
+        var event = lost.decide(command).get(0);
+        var before = lost.deliver(event);
+        var now = restored.run(command);
+
+        assertThat(before.get(0)).isEqualTo("steps/164tsxmutoitjaf5q12lpzaja/ledger/order-tür");
+        assertThat(now.get(0)).isEqualTo("event-90ebc1011a331226dd9501de46a22405");
+        assertThat(now.subList(1, now.size())).isEqualTo(before.subList(1, before.size()));
+        assertThat(EventKeys.isRepeatable("steps", event)).isFalse();
+    }
+
     /** Other systems have these keys. */
     @Test
     void the_form_of_keys_never_changes() throws Exception {
@@ -131,6 +154,7 @@ class EventKeysTest {
         private final ArrayDeque<Logs.Entry> undelivered = new ArrayDeque<>();
         private final List<String> sent = new ArrayList<>();
         private boolean namesEvents = true;
+        private boolean shortensKeys = true;
 
         Store(long generation, Instant now) {
             this.generation = generation;
@@ -150,7 +174,7 @@ class EventKeysTest {
                 context.deliver();
                 for (var timer : context.timers())
                     if (!timer.isCancellation()) ask(context.commandOf(timer)).join();
-                keys.addAll(List.of(context.key(), EventKeys.ofWebhook(context)));
+                keys.addAll(List.of(context.key(), EventKeys.ofWebhook("steps", context)));
             }
             return keys;
         }
@@ -161,6 +185,7 @@ class EventKeysTest {
                     id -> CommandPipeline.of(new Ledger(), id, new CommandPipeline.Limits(100, Duration.ofDays(1))));
             entity.useGeneration(generation);
             entity.nameEventsWhile(() -> namesEvents);
+            entity.shortenKeysWhile(() -> shortensKeys);
             var place = entity.revision();
             var stored = new ArrayList<Logs.Entry>();
             var decision = (CommandPipeline.Decision.Append) entity.decide(command.withDeadline(now), now);

@@ -81,6 +81,28 @@ class DurableStepsTest {
     }
 
     @Test
+    void a_step_that_an_earlier_release_has_begun_with_a_long_key_waits_for_an_operator() {
+        var id = "sü";
+        node.ask(LedgerCommands.command(id, "Add", 1, "named"));
+        var ofEarlierRelease = PlannedSteps.newBuilder()
+                .addSteps(PlannedStep.newBuilder()
+                        .setReceiver(".")
+                        .setName("=charge")
+                        .setMethod("named"));
+        var entry = Logs.event(ofEarlierRelease.build())
+                .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey("1"));
+        node.store
+                .append(".steps/steps/ledger/" + id, 0, List.of(entry.build()))
+                .join();
+        node.reactions.put(
+                id + "/1", context -> context.once("charge", Boolean.class, () -> attempts.add(context.key())));
+        node.start().pass(30);
+
+        assertThat(attempts).isEmpty();
+        assertThat(failure()).containsPattern("of an earlier release, which had the key steps/\\w{20,}/ledger/sü");
+    }
+
+    @Test
     void a_step_gives_up_at_once_by_throwing_step_failed() {
         charge(node, Retry.times(4), context -> () -> {
             throw new StepFailed("declined");

@@ -80,7 +80,7 @@ final class WebhookSender<E extends Message> extends EventOutput<E> implements P
     @Override
     protected void send(String kind, byte @Nullable [] value, EventContext context) {
         var body = body(kind, value, context);
-        var key = EventKeys.ofWebhook(context);
+        var key = EventKeys.ofWebhook(name(), context);
         var seconds = Instant.now().getEpochSecond();
         var request = HttpRequest.newBuilder(url())
                 .header("Content-Type", "application/cloudevents+json; charset=utf-8")

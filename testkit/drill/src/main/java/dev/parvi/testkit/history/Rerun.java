@@ -128,10 +128,10 @@ final class Rerun<S extends Message, E extends Message> implements Journal.Reade
         else decided.restore(replayed.snapshot());
     }
 
-    /** A name depends on the command's cause, which is not stored. */
+    /** A name depends on the command's cause, which is not stored. The form of keys depends on the releases in the cluster. */
     private static List<EventRecord> withoutNames(List<EventRecord> events) {
         return events.stream()
-                .map(event -> event.toBuilder().clearName().build())
+                .map(event -> event.toBuilder().clearName().clearShortKeys().build())
                 .toList();
     }
 
