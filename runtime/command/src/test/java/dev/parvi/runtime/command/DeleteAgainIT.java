@@ -74,6 +74,56 @@ class DeleteAgainIT {
         }
     }
 
+    /** The process sends nothing after the cut, so only the restored history names it. */
+    @Test
+    void an_entity_is_left_while_a_process_that_has_sent_it_a_command_waits() throws Exception {
+        var code = "--entities="
+                + Release.jar(
+                        Files.createDirectory(folder.resolve("release")),
+                        "enum Reason {",
+                        """
+                service Loan { option (parvi.v1.process) = {keep: "1d"}; rpc Run(Counted) returns (Counted); }
+                enum Reason {""",
+                        "public final class Item extends ItemEntity {",
+                        """
+                import dev.parvi.runtime.test.v1.*;
+
+                public final class Item extends ItemEntity {
+                    public static class Loan extends LoanProcess {
+                        protected Counted run(Counted request, dev.parvi.process.ProcessContext process) {
+                            CounterClient.blocking(process).add("ann", AddRequest.newBuilder().setAmount(7).build());
+                            process.sleep(java.time.Duration.ofDays(1));
+                            return request;
+                        }
+                    }
+                """);
+        var old = Files.createDirectory(folder.resolve("old"));
+        Instant time;
+        try (var child = RunningNode.start(old, code, "--set=parvi.backup.to=" + folder.resolve("backup"))) {
+            var node = RunningNode.awaitReady(old, child);
+            RunningNode.ask("POST", node.http() + "/loan/l/run", "{}", "Prefer", "respond-async");
+            await().atMost(WAIT_MAX).until(() -> node.ask("/loan/l").body().contains("sleep"));
+            time = awaitCut(node);
+            RunningNode.ask("DELETE", node.http() + "/counter/ann", "");
+            awaitCut(node);
+            child.killHard();
+        }
+        var restored = Files.createDirectory(folder.resolve("restored"));
+        assertThat(parvi("restore", "--at=" + time)).as(output).isZero();
+
+        try (var child = RunningNode.start(restored, code)) {
+            var node = RunningNode.awaitReady(restored, child);
+            await().atMost(WAIT_MAX).until(() -> parvi("delete-again", code) == 0 || !output.contains("the consumer"));
+            assertThat(output).contains("left counter/ann: it waits for the process loan/l, which is under way");
+            assertThat(parvi("delete-again")).isEqualTo(6);
+            assertThat(output).contains("the class of the process loan/l is not known");
+
+            RunningNode.ask("POST", node.http() + "/loan/l/cancel", "{}");
+            await().atMost(WAIT_MAX).until(() -> parvi("delete-again", code) == 0);
+            assertThat(node.get("ann")).contains("410");
+        }
+    }
+
     /** The consumers of the node are off, so the cut has the processes under way, and nothing is purged. */
     private Instant deleteAfterACut() throws Exception {
         var old = Files.createDirectory(folder.resolve("old"));

@@ -3,15 +3,14 @@ package dev.parvi.runtime.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.entity.Entity;
-import dev.parvi.entity.EventConsumer;
 import dev.parvi.protobuf.ProtoBuild;
+import dev.parvi.protobuf.classes.ProjectClasses;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -44,14 +43,9 @@ final class Release {
 
     /** Returns the folder with the jar of a release. */
     static Path jar(Path folder, String... edits) throws Exception {
-        var entity = build(folder, edits);
-        var services = Files.createDirectories(folder.resolve("classes/META-INF/services"));
-        Files.writeString(
-                services.resolve(Entity.class.getName()), entity.getClass().getName());
-        var consumers = Stream.of(entity.getClass().getDeclaredClasses())
-                .filter(EventConsumer.class::isAssignableFrom)
-                .map(Class::getName);
-        Files.write(services.resolve(EventConsumer.class.getName()), consumers.toList());
+        build(folder, edits);
+        var classes = folder.resolve("classes");
+        new ProjectClasses(List.of(classes), Release.class.getClassLoader()).list(classes);
         var jars = Files.createDirectory(folder.resolve("jars"));
         var exitCode = java.util.spi.ToolProvider.findFirst("jar")
                 .orElseThrow()

@@ -3,16 +3,20 @@ package dev.parvi.runtime.command.copy;
 import com.google.protobuf.Message;
 import dev.parvi.core.backup.LaterDeletions;
 import dev.parvi.core.backup.LaterDeletions.Deletion;
+import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.removal.ConsumerProgress;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessState;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.history.StateReplayer;
 import dev.parvi.runtime.management.StateView;
@@ -23,6 +27,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -90,6 +96,7 @@ final class RepeatedDeletions {
                 if (late.isPresent())
                     throw new Withheld("it waits for the consumer " + late.get() + ", which is behind");
                 requireEnded(progress, plan.deletion);
+                sendersOf(plan.deletion).forEach(this::requireNoRunningProcess);
                 var failure = send.apply(plan.command);
                 if (!failure.isEmpty()) throw new Withheld(plan.command.method().name() + " has failed: " + failure);
                 if (!plan.isLast) throw new Withheld("it is erased now, but was erased or deleted once more");
@@ -146,6 +153,30 @@ final class RepeatedDeletions {
                 .distinct()
                 .collect(Collectors.joining(", "));
         return "its state differs from the one that was " + was + (fields.isEmpty() ? "" : ", in " + fields);
+    }
+
+    /** Includes the senders in the restored history: a process may now fail and undo its command, although it had completed after the cut. */
+    private Set<String> sendersOf(Deletion deletion) {
+        var senders = new TreeSet<>(deletion.senders());
+        var entity = deletion.event().log();
+        Failures.await(LogPages.scan(store, entity, 1, Failures.await(store.head(entity)), entry -> {
+            Origin.of(entry.event().getOutcome()).event().ifPresent(cause -> senders.add(cause.entity()));
+            return true;
+        }));
+        return senders;
+    }
+
+    private void requireNoRunningProcess(String sender) {
+        var name = EntityName.parse(sender);
+        var code = types.get(name.type());
+        if (code == null) {
+            if (Failures.await(store.consumersOf(name.type())).contains(name.type() + "-process"))
+                throw new Withheld("the class of the process " + sender
+                        + " is not known: specify the folder of its jar with --entities");
+        } else if (code.type().isProcess()
+                && replayer.at(code, name.id(), StateReplayer.NOW).state() instanceof ProcessState state
+                && state.getStatus() == ProcessInfo.Status.RUNNING)
+            throw new Withheld("it waits for the process " + sender + ", which is under way");
     }
 
     /** A command that was scheduled for a time before the deletion was sent before it. The deletion did not wait for later ones. */
