@@ -27,6 +27,7 @@ public enum RiskKind {
     DIFFERENT_SETTINGS,
     TEMPORARY_SETTINGS,
     PAUSED,
+    ABSENT_CONSUMERS,
     UNCHECKED;
 
     /** Clocks of nodes and of Cassandra's servers may differ by this much. */

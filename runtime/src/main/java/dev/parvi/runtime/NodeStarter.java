@@ -22,6 +22,7 @@ import dev.parvi.runtime.config.Ports;
 import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.consumers.ProcessAdmin;
 import dev.parvi.runtime.health.Liveness;
 import dev.parvi.runtime.health.Readiness;
@@ -241,7 +242,11 @@ final class NodeStarter {
                 .httpServer()
                 .ifPresent(
                         server -> server.reportHealth(() -> readiness.latest().isReady()));
-        var positions = new ConsumerAdmin(code.consumers(), opened.purgedTypes(), node.store());
+        var positions = new ConsumerAdmin(
+                code.consumers(),
+                opened.purgedTypes(),
+                node.store(),
+                name -> Consumers.isAbsent(name, Cluster.get(system), code.consumers()));
         var processes = new ProcessAdmin(
                 code.consumers(),
                 ClientWithLists.forConsumers(node.entities(), node.store()),

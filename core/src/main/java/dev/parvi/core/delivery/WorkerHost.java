@@ -72,11 +72,6 @@ public interface WorkerHost {
         return false;
     }
 
-    /** Returns whether no node has had this consumer for some time, as after a rollback. Purges then wait only for the deliveries that it has begun. */
-    default boolean isAbandoned(String consumer) {
-        return false;
-    }
-
     /** Returns whether the worker of a quarter begins a {@code Division} when it reads its position. */
     default boolean divides() {
         return false;

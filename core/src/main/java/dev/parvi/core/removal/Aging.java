@@ -51,7 +51,7 @@ public final class Aging {
         this.store = setting.store();
         this.retention = setting.retention();
         this.nowMillis = setting.clock().millis();
-        this.remover = new Remover(store, nowMillis, consumer -> false);
+        this.remover = new Remover(store, nowMillis);
     }
 
     /** Works on all logs of one entity. Returns why old data remains, by log. */

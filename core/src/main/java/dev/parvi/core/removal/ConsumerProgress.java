@@ -19,7 +19,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,21 +26,15 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerProgress implements HandledMarks.Senders {
     private final DeliveryStore store;
     private final Supplier<CompletableFuture<Void>> awaitFeed;
-    private final Predicate<String> isAbandoned;
     private final Map<String, CompletableFuture<Backlog>> backlogs = new HashMap<>();
     private final Map<String, CompletableFuture<List<String>>> consumers = new HashMap<>();
     private final Map<String, CompletableFuture<List<String>>> writers = new HashMap<>();
     private @Nullable CompletableFuture<Void> fed;
 
-    /**
-     * @param awaitFeed completes when the feed has all events that will be asked about
-     * @param isAbandoned tests whether no node has a consumer any more. Only the deliveries that it has begun count then
-     */
-    public ConsumerProgress(
-            DeliveryStore store, Supplier<CompletableFuture<Void>> awaitFeed, Predicate<String> isAbandoned) {
+    /** @param awaitFeed completes when the feed has all events that will be asked about */
+    public ConsumerProgress(DeliveryStore store, Supplier<CompletableFuture<Void>> awaitFeed) {
         this.store = store;
         this.awaitFeed = awaitFeed;
-        this.isAbandoned = isAbandoned;
     }
 
     synchronized CompletableFuture<List<String>> declaredFor(String entity) {
@@ -52,16 +45,11 @@ public final class ConsumerProgress implements HandledMarks.Senders {
         return writers.computeIfAbsent(EntityName.parse(entity).type(), store::writersOf);
     }
 
-    CompletableFuture<List<String>> receiversOf(String entity) {
-        return declaredFor(entity)
-                .thenApply(all -> all.stream().filter(isAbandoned.negate()).toList());
-    }
-
     /** Reads the progress of the entity's receivers, if they matter, and that of other readers. */
     CompletableFuture<Dependents> read(
             String entity, boolean hasReceivers, Collection<Dependents.Reader> others, Copies copies) {
         var found = new HashMap<Dependents.Reader, Dependents.Unhandled>();
-        return (hasReceivers ? receiversOf(entity) : CompletableFuture.completedFuture(List.<String>of()))
+        return (hasReceivers ? declaredFor(entity) : CompletableFuture.completedFuture(List.<String>of()))
                 .thenCompose(receivers -> {
                     var readers = new LinkedHashSet<>(others);
                     receivers.forEach(consumer -> readers.add(new Dependents.Reader(consumer, entity)));
@@ -81,11 +69,8 @@ public final class ConsumerProgress implements HandledMarks.Senders {
                                         ? backlog(reader, Workers.partOf(store.sliceOf(entity)))
                                         : CompletableFuture.completedFuture(backlog))
                                 .thenCompose(backlog -> backlog.firstOf(store, entity)
-                                        // A worker stores its position after each page, so a delivery that it has begun
-                                        // is near its cursor.
-                                        .thenApply(first -> new Dependents.Unhandled(
-                                                first.orElse(null),
-                                                isAbandoned.test(reader.consumer()) ? "" : backlog.unknown()))));
+                                        .thenApply(first ->
+                                                new Dependents.Unhandled(first.orElse(null), backlog.unknown()))));
     }
 
     private synchronized CompletableFuture<Backlog> backlog(Dependents.Reader reader, int worker) {
@@ -114,7 +99,7 @@ public final class ConsumerProgress implements HandledMarks.Senders {
 
     /** Fails with {@link Withheld} unless all consumers have handled the entity's events, and sent what they have scheduled up to this time. */
     public CompletableFuture<Void> requireEnded(String entity, long timeMillis) {
-        return receiversOf(entity)
+        return declaredFor(entity)
                 .thenCompose(receivers -> Futures.inTurn(
                         receivers,
                         consumer -> requireEnded(

@@ -10,7 +10,6 @@ import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
-import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
@@ -112,7 +111,7 @@ public final class Purger implements WorkerLoop {
 
     /** Purges at once what this event has removed, for a store that has no other process. Fails if a consumer still needs the data. */
     public static CompletableFuture<Void> purge(DeliveryStore store, Logs.Entry event, long nowMillis) {
-        var remover = new Remover(store, nowMillis, consumer -> false);
+        var remover = new Remover(store, nowMillis);
         return remover.jobOf(Removal.purge(event.log(), event.revision(), event.isTombstone(), false))
                 .thenCompose(job -> remover.run(List.of(job))
                         .thenCompose(done ->
@@ -233,12 +232,7 @@ public final class Purger implements WorkerLoop {
                 .sorted(Comparator.comparingLong(each -> each.dueAt))
                 .limit(PAGE)
                 .toList();
-        var mayBeAbandoned = new AtomicBoolean();
-        var remover = new Remover(store, now.millis(), consumer -> {
-            var isAbandoned = host.isAbandoned(consumer);
-            if (!isAbandoned && !host.consumers().contains(consumer)) mayBeAbandoned.set(true);
-            return isAbandoned;
-        });
+        var remover = new Remover(store, now.millis());
         return Futures.atOnce(
                         due,
                         Remover.PARALLEL,
@@ -252,7 +246,7 @@ public final class Purger implements WorkerLoop {
                 .thenApply(done -> due.stream().filter(each -> each.job != null).toList())
                 .thenCompose(prepared -> remover.run(
                                 prepared.stream().map(Waiting::job).toList())
-                        .thenRun(() -> prepared.forEach(each -> end(each, mayBeAbandoned.get(), now))));
+                        .thenRun(() -> prepared.forEach(each -> end(each, now))));
     }
 
     /** Earlier releases have also held other events of an entity that has one of these. Its last event knows which. */
@@ -272,12 +266,10 @@ public final class Purger implements WorkerLoop {
                         held.getForced()));
     }
 
-    /** @param mayBeAbandoned whether this node lacks a consumer that still counts */
-    private void end(Waiting each, boolean mayBeAbandoned, Tick now) {
+    private void end(Waiting each, Tick now) {
         var job = each.job();
         var held = each.held;
-        if (job.failure != null)
-            each.postpone(job.failure, RemovalJob.UNMARKED, mayBeAbandoned && job.failure instanceof Withheld, now);
+        if (job.failure != null) each.postpone(job.failure, RemovalJob.UNMARKED, false, now);
         else if (!job.copy.isEmpty())
             each.postpone(job.removal.waitsFor("the next cut of " + job.copy), job.mark, true, now);
         else {

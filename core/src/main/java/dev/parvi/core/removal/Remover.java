@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -26,15 +25,12 @@ final class Remover {
 
     private final DeliveryStore store;
     private final long nowMillis;
-    private final Predicate<String> isAbandoned;
     private final ConsumerProgress progress;
 
-    /** @param isAbandoned as for {@link ConsumerProgress} */
-    Remover(DeliveryStore store, long nowMillis, Predicate<String> isAbandoned) {
+    Remover(DeliveryStore store, long nowMillis) {
         this.store = store;
         this.nowMillis = nowMillis;
-        this.isAbandoned = isAbandoned;
-        this.progress = new ConsumerProgress(store, store::awaitFeed, isAbandoned);
+        this.progress = new ConsumerProgress(store, store::awaitFeed);
     }
 
     ConsumerProgress progress() {
@@ -78,7 +74,7 @@ final class Remover {
     /** A copy may begin, and an operator may reset a consumer or deploy a new one, at any time. So both are read again before anything goes. */
     private CompletableFuture<Void> execute(List<RemovalJob> jobs, Copies known) {
         if (jobs.isEmpty()) return Futures.done();
-        var current = new ConsumerProgress(store, Futures::done, isAbandoned);
+        var current = new ConsumerProgress(store, Futures::done);
         return each(jobs, job -> new Remains(store, progress, job).store())
                 .thenCompose(stored -> copies())
                 .thenCompose(copies -> each(jobs, job -> {
@@ -190,12 +186,14 @@ final class Remover {
                 });
     }
 
-    /** An abandoned consumer may return and send its timers, unless the tombstone makes it cancel them. */
+    /** A declared consumer cancels its timers when it gets the tombstone. After a forced purge, it may never do so. */
     private CompletableFuture<Void> removeTimers(Removal removal) {
         var entity = removal.entity();
         return progress.writersOf(entity)
                 .thenCombine(
-                        removal.isDeleted() ? progress.receiversOf(entity) : progress.declaredFor(entity),
+                        removal.isDeleted() && removal.isForced()
+                                ? CompletableFuture.completedFuture(List.<String>of())
+                                : progress.declaredFor(entity),
                         (all, active) -> all.stream()
                                 .filter(consumer -> !active.contains(consumer))
                                 .toList())

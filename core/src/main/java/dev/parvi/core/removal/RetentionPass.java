@@ -188,16 +188,14 @@ public final class RetentionPass {
                 .map(log ->
                         new RemovalJob(Removal.ofReplies(DataKind.entityOf(log.log()), setting.type()), List.of(log)))
                 .toList();
-        return new Remover(store, setting.clock().millis(), consumer -> false)
-                .run(jobs)
-                .thenApply(done -> {
-                    var problems = new TreeMap<String, Throwable>();
-                    for (var job : jobs) {
-                        var problem = job.copy.isEmpty() ? job.problem() : job.removal.waitsFor(job.copy);
-                        if (problem != null) problems.put(job.logs.get(0).log(), problem);
-                    }
-                    return problems;
-                });
+        return new Remover(store, setting.clock().millis()).run(jobs).thenApply(done -> {
+            var problems = new TreeMap<String, Throwable>();
+            for (var job : jobs) {
+                var problem = job.copy.isEmpty() ? job.problem() : job.removal.waitsFor(job.copy);
+                if (problem != null) problems.put(job.logs.get(0).log(), problem);
+            }
+            return problems;
+        });
     }
 
     private void end(RetentionStatus.Builder status) {

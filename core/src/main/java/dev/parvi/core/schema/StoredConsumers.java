@@ -31,6 +31,14 @@ public final class StoredConsumers {
                         .toList());
     }
 
+    /** Returns the consumers of all types, as {@link #of} does for one. */
+    public static CompletableFuture<List<DeclaredConsumer>> all(EventStore store) {
+        return read(store)
+                .thenApply(stored -> stored.message().getConsumersList().stream()
+                        .filter(consumer -> !consumer.getEntityType().isEmpty())
+                        .toList());
+    }
+
     /** Returns the consumers that may have had events of this type. The store keeps each version of the catalog. Does not block. */
     public static CompletableFuture<List<String>> everOf(EventStore store, String entityType) {
         var names = new TreeSet<String>();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Positions.Resolution;
 import dev.parvi.core.removal.Copies;
 import dev.parvi.core.removal.Purger;
@@ -99,14 +100,29 @@ class PurgeTest {
     }
 
     @Test
-    void a_purge_goes_on_without_a_consumer_that_a_rollback_has_taken_away() {
+    void a_purge_waits_for_a_consumer_that_no_node_runs_until_it_is_declared_removed() {
         node.start().pass(2).kill().add("s", 1).ask(deletion("s", ""));
-        node.startPurger().pass(20);
+        node.startPurger().pass(600);
         assertThat(history("ledger/s")).hasSize(2);
 
-        node.isAbandoned = true;
+        new ConsumerCheck(node.events, List.of(Ledger.TYPE), List.of(), List.of(VirtualNode.CONSUMER)).record();
         node.pass(40);
         assertThat(history("ledger/s")).hasSize(1);
+    }
+
+    @Test
+    void a_forced_purge_takes_the_timers_of_a_consumer_that_no_node_runs() {
+        node.reactions.put("s/1", context -> send(context.at(context.time().plusSeconds(3_600)), "a", "Add", 70));
+        node.add("s", 1).start().pass(2).kill().ask(deletion("s", ""));
+        node.startPurger().pass(20);
+        new Positions(node.store)
+                .resolve(PURGER, "ledger/s", 0, Positions.Resolution.FORCE)
+                .join();
+        node.pass(20);
+
+        assertThat(history("ledger/s")).hasSize(1);
+        var owner = new PositionLog(node.store, VirtualNode.CONSUMER, node.store.workerOf("ledger/s")).name();
+        assertThat(node.store.schedule().of(owner, "ledger/s").join()).isEmpty();
     }
 
     @Test

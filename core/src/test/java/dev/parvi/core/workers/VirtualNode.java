@@ -75,7 +75,6 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     long quietSince = Tick.NEVER;
     int handledEarly;
     boolean divides;
-    boolean isAbandoned;
 
     final DeliveryStore faulty;
     private final List<WorkerLoop> workers = new ArrayList<>();
@@ -132,11 +131,6 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     VirtualNode startPurger() {
         Workers.quarters().forEach(quarter -> workers.add(new Purger(Ledger.TYPE.name(), quarter, this)));
         return pass(0);
-    }
-
-    @Override
-    public boolean isAbandoned(String consumer) {
-        return isAbandoned;
     }
 
     private void begin(EventConsumer<?> consumer, int number) {

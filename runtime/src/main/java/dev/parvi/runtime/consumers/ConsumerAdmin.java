@@ -7,6 +7,7 @@ import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.removal.Purger;
+import dev.parvi.core.schema.StoredConsumers;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.EntityName;
@@ -16,6 +17,7 @@ import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerView;
 import dev.parvi.protobuf.ConsumersView;
+import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.Explanation;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.HeldView;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +40,10 @@ import java.util.stream.Stream;
  * whatever node it runs.
  */
 public final class ConsumerAdmin {
+    /** What an operator does about a consumer that no node runs. */
+    public static final String REMEDY_FOR_ABSENT =
+            "Deploy its code again, or give up its work: name it in parvi.node.removed-consumers, and restart a node.";
+
     private static final int PAGE = 500;
     /** The search for the events of an entity ends after this many pages. */
     private static final int PAGES_MAX = 20;
@@ -45,6 +52,7 @@ public final class ConsumerAdmin {
 
     private final List<EventConsumer<?>> consumers;
     private final List<String> purged;
+    private final Predicate<String> isAbsent;
     private final EventStore events;
     private final DeliveryStore store;
     private final Positions positions;
@@ -52,8 +60,13 @@ public final class ConsumerAdmin {
     /** The scanned range of each worker. The next read continues after it, because there may be many events of other types. */
     private final Map<String, Scanned> scanned = new ConcurrentHashMap<>();
 
-    /** @param purged the types whose purges operators see beside the consumers */
-    public ConsumerAdmin(List<EventConsumer<?>> consumers, List<String> purged, EventStore store) {
+    /**
+     * @param purged the types whose purges operators see beside the consumers
+     * @param isAbsent tests whether no node runs a consumer
+     */
+    public ConsumerAdmin(
+            List<EventConsumer<?>> consumers, List<String> purged, EventStore store, Predicate<String> isAbsent) {
+        this.isAbsent = isAbsent;
         this.events = store;
         this.purged = purged;
         this.consumers = consumers;
@@ -82,10 +95,21 @@ public final class ConsumerAdmin {
                 .anyMatch(each -> each instanceof DurableProcess && each.name().equals(name));
     }
 
+    /** Returns the consumers that the store knows and no node runs, including the functions of processes. Reads the store. */
+    public List<DeclaredConsumer> absent() {
+        return StoredConsumers.all(events).join().stream()
+                .filter(each -> isAbsent.test(each.getName()))
+                .toList();
+    }
+
     /** Returns all consumers with their waiting events, and the types with purges that wait. Reads the store. */
     public ConsumersView view() {
         var all = ConsumersView.newBuilder();
         consumers.forEach(consumer -> all.addConsumers(view(consumer)));
+        absent().stream()
+                .filter(each -> !names().contains(each.getName()))
+                .map(this::withoutCode)
+                .forEach(all::addConsumers);
         purged.stream()
                 .map(this::purges)
                 .filter(view -> view.getHeldCount() > 0)
@@ -103,17 +127,32 @@ public final class ConsumerAdmin {
                         .filter(type -> Purger.nameOf(type).equals(name))
                         .findFirst()
                         .map(this::purges))
+                .or(() -> absent().stream()
+                        .filter(each -> each.getName().equals(name))
+                        .findFirst()
+                        .map(this::withoutCode))
                 .map(view -> ConsumersView.newBuilder().addConsumers(view).build());
     }
 
     private ConsumerView purges(String type) {
-        var view = ConsumerView.newBuilder().setName(Purger.nameOf(type)).setEntityType(type);
-        for (var quarter : Workers.quarters())
-            new PositionLog(store, view.getName(), quarter)
-                    .read()
-                    .join()
-                    .ifPresent(position -> view.addAllHeld(views(position.getHeldList())));
-        return view.build();
+        return onlyHeld(Purger.nameOf(type), type).build();
+    }
+
+    private ConsumerView withoutCode(DeclaredConsumer consumer) {
+        return onlyHeld(consumer.getName(), consumer.getEntityType())
+                .setAbsent(true)
+                .build();
+    }
+
+    private ConsumerView.Builder onlyHeld(String name, String type) {
+        var view = ConsumerView.newBuilder().setName(name).setEntityType(type);
+        for (var workers = new ArrayDeque<>(Workers.quarters()); !workers.isEmpty(); ) {
+            int worker = workers.remove();
+            var stored = new PositionLog(store, name, worker).read().join();
+            if (Positions.isDivided(stored)) workers.addAll(Workers.partsOf(worker));
+            else stored.ifPresent(position -> view.addAllHeld(views(position.getHeldList())));
+        }
+        return view;
     }
 
     private ConsumerView view(EventConsumer<?> consumer) {
@@ -121,6 +160,7 @@ public final class ConsumerAdmin {
                 .setName(consumer.name())
                 .setEntityType(consumer.type().name());
 
+        if (isAbsent.test(consumer.name())) view.setAbsent(true);
         if (positions.isImported(consumer.type().name()).join()) view.setStopped(Positions.IMPORTED);
         var oldest = Long.MAX_VALUE;
         for (var workers = new ArrayDeque<>(Workers.quarters()); !workers.isEmpty(); ) {

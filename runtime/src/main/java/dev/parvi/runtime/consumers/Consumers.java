@@ -19,7 +19,6 @@ import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,6 +98,13 @@ public final class Consumers {
         return false;
     }
 
+    /** Returns whether no member runs the consumer. While consumers are paused, members announce none, so the code of this node decides. */
+    public static boolean isAbsent(String consumer, Cluster cluster, List<EventConsumer<?>> own) {
+        return runIn(cluster)
+                ? !cluster.state().getAllRoles().contains(role(consumer))
+                : own.stream().noneMatch(each -> each.name().equals(consumer));
+    }
+
     private static String role(String consumer) {
         return "consumer-" + consumer;
     }
@@ -139,15 +145,7 @@ public final class Consumers {
         var store = new StoreAdapter(journal.plainStore());
         return new Consumers(
                 system,
-                new WorkerThread.Shared(
-                        store,
-                        journal.snapshots(),
-                        client,
-                        byType,
-                        consumers,
-                        idBytesMax,
-                        threads,
-                        new AbsentConsumers(System.nanoTime())),
+                new WorkerThread.Shared(store, journal.snapshots(), client, byType, consumers, idBytesMax, threads),
                 Stream.concat(
                                 consumers.stream().map(WorkerKind::of),
                                 purged.stream().map(WorkerKind::purging))
@@ -171,11 +169,6 @@ public final class Consumers {
         var members = new ArrayList<Member>();
         for (var member : cluster.state().getMembers()) if (SERVING.contains(member.status())) members.add(member);
         var allWant = Divisions.areWantedBy(cluster.state().getMembers());
-        var present = new HashSet<String>();
-        for (var member : cluster.state().getMembers())
-            for (var role : member.getRoles())
-                if (role.startsWith(role(""))) present.add(role.substring(role("").length()));
-        shared.absent().onSeen(present, System.nanoTime());
         for (var consumer : kinds) {
             var nodes = new HashMap<String, Address>();
             for (var member : members)

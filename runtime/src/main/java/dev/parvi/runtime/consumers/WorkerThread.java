@@ -59,8 +59,7 @@ final class WorkerThread implements WorkerHost, Runnable {
             Map<String, Entity<?, ?>> entities,
             List<EventConsumer<?>> consumers,
             int idBytesMax,
-            ExecutorService threads,
-            AbsentConsumers absent) {}
+            ExecutorService threads) {}
 
     static Tick now() {
         return new Tick(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ORIGIN_NANOS));
@@ -185,11 +184,6 @@ final class WorkerThread implements WorkerHost, Runnable {
     @Override
     public boolean carriesSteps() {
         return shared.store.appendsTogether();
-    }
-
-    @Override
-    public boolean isAbandoned(String consumer) {
-        return shared.absent.isAbandoned(consumer);
     }
 
     @Override

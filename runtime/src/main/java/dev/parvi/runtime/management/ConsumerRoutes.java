@@ -76,6 +76,11 @@ public final class ConsumerRoutes {
     }
 
     private Answer unknown(String consumer) {
+        if (consumers.absent().stream().anyMatch(each -> each.getName().equals(consumer)))
+            return Answer.problem(
+                    404,
+                    "unknown-consumer",
+                    "No node runs the consumer \"" + consumer + "\". " + ConsumerAdmin.REMEDY_FOR_ABSENT);
         var names =
                 consumers.names().stream().filter(name -> !Purger.isName(name)).toList();
         return Answer.problem(

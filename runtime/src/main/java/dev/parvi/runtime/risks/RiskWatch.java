@@ -11,6 +11,7 @@ import dev.parvi.protobuf.NodeName;
 import dev.parvi.protobuf.NodeRisks;
 import dev.parvi.protobuf.Risk;
 import dev.parvi.protobuf.RiskReport;
+import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.management.NodeComponents;
 import dev.parvi.runtime.management.RecentResult;
 import dev.parvi.sharding.explain.Explainer;
@@ -47,11 +48,13 @@ public final class RiskWatch {
             NodeName self,
             HttpSettings http,
             RiskSettings settings,
-            List<EntityType<?, ?>> types) {
+            List<EntityType<?, ?>> types,
+            ConsumerAdmin consumers) {
         this.settings = settings;
         this.local = new LocalRisks(node, http, settings, types);
         this.ofNode = new RecentResult<>(() -> CompletableFuture.supplyAsync(local::all, THREADS));
-        this.ofStore = new RecentResult<>(() -> CompletableFuture.supplyAsync(() -> test(node.store()), THREADS));
+        this.ofStore =
+                new RecentResult<>(() -> CompletableFuture.supplyAsync(() -> test(node.store(), consumers), THREADS));
         this.explainer = node.entities().explainer(self, this::ofThisNode);
     }
 
@@ -59,9 +62,15 @@ public final class RiskWatch {
         return explainer;
     }
 
-    private static List<Risk> test(EventStore store) {
+    private static List<Risk> test(EventStore store, ConsumerAdmin consumers) {
         var risks = new ArrayList<>(store.risks());
         risks.addAll(ClusterRisks.ofCopies(Copies.read(new StoreAdapter(store)).join(), System.currentTimeMillis()));
+        for (var absent : consumers.absent())
+            risks.add(RiskKind.ABSENT_CONSUMERS.found(
+                    "no node runs " + absent.getName()
+                            + ", which the store knows: its work waits, and its unhandled events of "
+                            + absent.getEntityType() + " cannot be purged",
+                    ConsumerAdmin.REMEDY_FOR_ABSENT));
         return risks;
     }
 

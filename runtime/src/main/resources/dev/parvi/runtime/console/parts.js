@@ -17,7 +17,8 @@ export const FailingTasks = ({ tasks }) =>
   );
 
 /** Describes the oldest event that waits for a consumer. */
-export function waitingOf({ stopped, waitingSince, held }) {
+export function waitingOf({ absent, stopped, waitingSince, held }) {
+  if (absent) return "no node runs it";
   if (stopped) return "stopped";
   return [waitingSince && ago(waitingSince), held.length > 0 && "failed ones wait"].filter(Boolean).join("; ") || "none";
 }

@@ -23,7 +23,7 @@ export function ScheduledPage() {
         Commands of${" "}
         <select value=${consumer} onChange=${(event) => setConsumer(event.target.value)}>
           <option value="">all consumers</option>
-          ${known?.consumers.map(({ name }) => html`<option key=${name}>${name}</option>`)}
+          ${known?.consumers.filter(({ absent }) => !absent).map(({ name }) => html`<option key=${name}>${name}</option>`)}
         </select>
       </label>
     </p>

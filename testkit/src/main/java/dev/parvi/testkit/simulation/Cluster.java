@@ -291,13 +291,6 @@ final class Cluster {
         return Workers.quarterOf(feed.sliceOf(entity));
     }
 
-    boolean isAbandoned(String consumer) {
-        return processes.values().stream()
-                .noneMatch(node -> !node.hasCrashed()
-                        && node.consumers().stream()
-                                .anyMatch(each -> each.name().equals(consumer)));
-    }
-
     long generation() {
         return generation;
     }

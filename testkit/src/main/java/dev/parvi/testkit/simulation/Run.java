@@ -200,7 +200,7 @@ final class Run {
         if (unfinished == null) unfinished = Removals.unfinished(cluster);
         var isAtRest = unfinished == null;
         var calm = loop.now() - calmAt;
-        // Removals by age wait for a consumer that was rolled back, as do the purges for deliveries that it has begun.
+        // Removals wait for a consumer that was rolled back, until the operator gives it up.
         if (!isAtRest && !isRecovering && releases.hasChanged() && calm > ABANDONED_FOR.toMillis())
             releases.declare(cluster.direct(), true);
         if (isAtRest && wasAtRest) end();

@@ -176,11 +176,6 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     }
 
     @Override
-    public boolean isAbandoned(String consumer) {
-        return cluster.isAbandoned(consumer);
-    }
-
-    @Override
     public int idBytesMax() {
         return EntityIds.BYTES_MAX;
     }

@@ -150,6 +150,7 @@ public final class CheckCommand implements Callable<Integer> {
         for (var consumer : consumers.getConsumersList())
             if (!consumer.getStopped().isEmpty()
                     || consumer.getHeldList().stream().anyMatch(held -> held.getAttempts() > 0)
+                            && !consumer.getAbsent()
                             && !Purger.isName(consumer.getName()))
                 problems.add(
                         "Events wait because the consumer " + consumer.getName() + " has failed: see parvi consumers.");

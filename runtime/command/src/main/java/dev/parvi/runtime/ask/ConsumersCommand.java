@@ -5,6 +5,7 @@ import dev.parvi.protobuf.ConsumerView;
 import dev.parvi.protobuf.ConsumersView;
 import dev.parvi.protobuf.HeldView;
 import dev.parvi.runtime.config.StartFailure;
+import dev.parvi.runtime.consumers.ConsumerAdmin;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -108,10 +109,9 @@ public final class ConsumersCommand implements Callable<Integer> {
                 ROW,
                 consumer.getName(),
                 consumer.getEntityType(),
-                !consumer.getStopped().isEmpty()
-                        ? "stopped"
-                        : consumer.hasWaitingSince() ? TextFormats.age(consumer.getWaitingSince(), now) : "0 s",
+                behind(consumer, now),
                 TextFormats.count(consumer.getHeldCount()));
+        if (consumer.getAbsent()) out.println("  No node runs it. " + ConsumerAdmin.REMEDY_FOR_ABSENT);
         if (!consumer.getStopped().isEmpty())
             out.println("  Stopped: " + consumer.getStopped().replaceAll("\\p{Cntrl}+", " ")
                     + ". Continue with: parvi consumers " + consumer.getName() + " --reset first|end");
@@ -131,6 +131,12 @@ public final class ConsumersCommand implements Callable<Integer> {
                         ? "by --retry"
                         : held.getNextAttempt().getSeconds() == 0 ? "now" : TextFormats.clock(held.getNextAttempt()),
                 held.getFailure().replaceAll("\\p{Cntrl}+", " "));
+    }
+
+    private static String behind(ConsumerView consumer, Instant now) {
+        if (consumer.getAbsent()) return "absent";
+        if (!consumer.getStopped().isEmpty()) return "stopped";
+        return consumer.hasWaitingSince() ? TextFormats.age(consumer.getWaitingSince(), now) : "0 s";
     }
 
     /** A change of the consumer's position. */

@@ -168,6 +168,31 @@ class CatalogIT {
     }
 
     @Test
+    void a_consumer_that_no_node_runs_is_listed_and_a_risk_until_it_is_declared_removed() {
+        try (var child = RunningNode.start(folder)) {
+            var node = RunningNode.awaitReady(folder, child);
+            try (var used = open(folder.resolve("data/parvi.db"))) {
+                assertThat(new ConsumerCheck(used, first, List.of(STEPS), List.of()).record())
+                        .isTrue();
+                assertThat(node.management("GET", "/consumers").body())
+                        .containsPattern("\"steps\"[^}]*\"absent\": ?true");
+                assertThat(node.management("POST", "/consumers/reset/steps", "end")
+                                .body())
+                        .contains("removed-consumers");
+                await().atMost(WAIT_MAX)
+                        .until(() -> node.management("GET", "/risks").body().contains("no node runs steps,"));
+
+                assertThat(new ConsumerCheck(used, first, List.of(), List.of("steps")).record())
+                        .isTrue();
+                assertThat(node.management("GET", "/consumers/steps").statusCode())
+                        .isEqualTo(404);
+                await().atMost(WAIT_MAX)
+                        .until(() -> !node.management("GET", "/risks").body().contains("absent-consumers"));
+            }
+        }
+    }
+
+    @Test
     void a_removed_consumer_is_forgotten_once_its_removal_is_declared() {
         start(STEPS, consumer("mails"));
         storePosition("mails");

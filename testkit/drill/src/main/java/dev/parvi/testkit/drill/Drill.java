@@ -308,7 +308,8 @@ final class Drill {
         var consumers = consumers();
         if (!consumers.isEmpty()) {
             console.print("waiting until consumers have handled all events");
-            unhandled = UnhandledEvents.await(new ConsumerAdmin(consumers, List.of(), store), running::restartExited);
+            unhandled = UnhandledEvents.await(
+                    new ConsumerAdmin(consumers, List.of(), store, name -> false), running::restartExited);
         }
         var until = System.nanoTime() + EFFECTS_MAX.toNanos();
         var effects = effects(store, consumers, clocks);

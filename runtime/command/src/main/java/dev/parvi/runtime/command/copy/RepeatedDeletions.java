@@ -89,7 +89,7 @@ final class RepeatedDeletions {
                 results.add(Result.left(entity, String.valueOf(withheld.getMessage())));
             }
         });
-        var progress = new ConsumerProgress(store, store::awaitFeed, consumer -> false);
+        var progress = new ConsumerProgress(store, store::awaitFeed);
         for (var plan : plans) {
             var entity = plan.command.entity();
             try {
