@@ -7,9 +7,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Daemons {
     private Daemons() {}
 
-    /** Returns a thread that is not started yet. */
+    /** Returns a thread that is not started yet. It inherits no thread-local values, because a pool may grow on a thread of the user's code. */
     public static Thread of(String name, Runnable work) {
-        var thread = new Thread(work, name);
+        var thread = new Thread(null, work, name, 0, false);
+        // Newer JDKs would not pass the class loader on either.
+        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
         thread.setDaemon(true);
         return thread;
     }

@@ -122,7 +122,7 @@ final class StepRun {
         endsAt = now.after(step.timeout());
         var activity = delivery.step(step.name());
         var unused = started.whenComplete((ended, failure) -> activity.end(failure == null ? ended.cause() : failure));
-        interrupt = host.run(() -> activity.run(() -> {
+        interrupt = host.runIsolated(() -> activity.run(() -> {
             try {
                 started.complete(step.run(number, activity.traceparent()));
             } catch (InterruptedException | RuntimeException | Error failure) {

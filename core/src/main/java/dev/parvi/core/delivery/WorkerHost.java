@@ -86,6 +86,11 @@ public interface WorkerHost {
     /** Runs code that may block, such as that of a consumer, outside of {@link dev.parvi.core.workers.Worker#advance}. The result interrupts it. */
     Runnable run(Runnable code);
 
+    /** Like {@link #run}, for the code of a step. On a node, it shares no thread-local values with other steps or deliveries. */
+    default Runnable runIsolated(Runnable code) {
+        return run(code);
+    }
+
     /** Requests a call of {@link dev.parvi.core.workers.Worker#advance}. Thread-safe. */
     void wake();
 

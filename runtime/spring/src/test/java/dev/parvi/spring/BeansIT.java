@@ -69,6 +69,20 @@ final class BeansIT {
                 .hasMessageContaining(Hasty.class.getName() + ".deposited is @Async");
     }
 
+    @Test
+    void a_step_shares_no_thread_local_and_is_interrupted_when_the_node_stops() {
+        Forgetful consumer;
+        try (var context = of(Forgetful.class).run()) {
+            consumer = context.getBean(Forgetful.class);
+            var deposit = DepositRequest.newBuilder().setAmount(1).build();
+            context.getBean(AccountClient.class).deposit("ann", deposit).join();
+
+            assertThat(consumer.isInLastStep).succeedsWithin(LIMIT);
+            assertThat(consumer.seen).containsOnly("null");
+        }
+        assertThat(consumer.isInterrupted).succeedsWithin(LIMIT);
+    }
+
     private SpringApplicationBuilder of(Class<?>... consumers) {
         return new SpringApplicationBuilder(Calls.class, Account.class)
                 .sources(consumers)
@@ -141,6 +155,33 @@ final class BeansIT {
             if (!hasAsked) answer = accounts.get("ann", GetRequest.getDefaultInstance());
             hasAsked = true;
             return "early";
+        }
+    }
+
+    /** Leaves a user on its threads, as code does that sets a {@code SecurityContext}. */
+    static class Forgetful extends AccountConsumer {
+        private static final ThreadLocal<String> USER = new InheritableThreadLocal<>();
+
+        final List<String> seen = new CopyOnWriteArrayList<>();
+        final CompletableFuture<Boolean> isInLastStep = new CompletableFuture<>();
+        final CompletableFuture<Boolean> isInterrupted = new CompletableFuture<>();
+
+        @Override
+        protected void deposited(Deposited event, EventContext context) {
+            for (var n = 0; n < 20; n++)
+                context.once("step-" + n, Boolean.class, () -> {
+                    seen.add(String.valueOf(USER.get()));
+                    USER.set("admin");
+                    return true;
+                });
+            context.once("last", Boolean.class, () -> {
+                isInLastStep.complete(true);
+                try {
+                    return new CompletableFuture<Boolean>().get();
+                } finally {
+                    isInterrupted.complete(true);
+                }
+            });
         }
     }
 

@@ -145,7 +145,8 @@ public final class Consumers {
         var store = new StoreAdapter(journal.plainStore());
         return new Consumers(
                 system,
-                new WorkerThread.Shared(store, journal.snapshots(), client, byType, consumers, idBytesMax, threads),
+                new WorkerThread.Shared(
+                        store, journal.snapshots(), client, byType, consumers, idBytesMax, threads, new StepThreads()),
                 Stream.concat(
                                 consumers.stream().map(WorkerKind::of),
                                 purged.stream().map(WorkerKind::purging))
@@ -238,6 +239,7 @@ public final class Consumers {
         running.clear();
         return ended.copy().orTimeout(END_MAX.toMillis(), TimeUnit.MILLISECONDS).handle((done, late) -> {
             shared.threads().shutdownNow();
+            shared.steps().stop();
             return done;
         });
     }

@@ -59,7 +59,8 @@ final class WorkerThread implements WorkerHost, Runnable {
             Map<String, Entity<?, ?>> entities,
             List<EventConsumer<?>> consumers,
             int idBytesMax,
-            ExecutorService threads) {}
+            ExecutorService threads,
+            StepThreads steps) {}
 
     static Tick now() {
         return new Tick(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ORIGIN_NANOS));
@@ -201,6 +202,11 @@ final class WorkerThread implements WorkerHost, Runnable {
         if (shared.threads.isShutdown()) return () -> {};
         var running = shared.threads.submit(code);
         return () -> running.cancel(true);
+    }
+
+    @Override
+    public Runnable runIsolated(Runnable code) {
+        return shared.steps.run(code);
     }
 
     @Override
