@@ -80,7 +80,7 @@ final class SchemaLock {
                         case EVENTS -> EventSchemas.of(entity.typeName(), entity.event());
                         case STATES -> EventSchemas.ofState(entity.typeName(), entity.state());
                         case REQUESTS -> EventSchemas.ofRequests(entity.typeName(), entity.service());
-                        case REPLIES -> EventSchemas.ofReplies(entity.typeName(), entity.service());
+                        case REPLIES, MESSAGES -> EventSchemas.ofReplies(entity.typeName(), entity.service());
                     };
             var name = declared.getEntityType();
             if (data == StoredData.STATES && !Retention.of(entity.service()).isDeclared() && !locked.containsKey(name))

@@ -67,6 +67,13 @@ public final class SchemaComparison {
         return comparison;
     }
 
+    /** Returns the dangerous changes between the first types of two schemas, whatever their names. */
+    public static List<SchemaChange> ofMessage(EventSchema stored, EventSchema declared) {
+        var comparison = new SchemaComparison(StoredData.MESSAGES, stored, declared);
+        if (stored.getTypesCount() > 0) comparison.compareEvents(stored.getTypes(0), declared.getTypes(0));
+        return comparison.changes();
+    }
+
     /** Returns the dangerous changes; empty if this release reads all stored messages as they were meant. */
     public List<SchemaChange> changes() {
         return Collections.unmodifiableList(changes);

@@ -10,7 +10,9 @@ public enum StoredData {
     /** In scheduled commands, and as digests in outcomes. */
     REQUESTS,
     /** In outcomes. */
-    REPLIES;
+    REPLIES,
+    /** In the journals of processes, and in the results of steps. */
+    MESSAGES;
 
     @Override
     public String toString() {

@@ -1,0 +1,102 @@
+package dev.parvi.entity.util;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.parvi.protobuf.EventSchema;
+import dev.parvi.protobuf.SchemaType;
+import dev.parvi.protobuf.schema.EventSchemas;
+import dev.parvi.protobuf.schema.SchemaComparison;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+/**
+ * The part of a schema that one message uses. It is stored beside the message, so that a later release can check whether it reads the same
+ * values. The stored form is an {@link EventSchema} whose types have numbers in place of their names.
+ */
+public final class StoredShape {
+    private static final Map<Descriptor, EventSchema> SCHEMAS = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** A field of a message, or a value of an enum. */
+    private record Member(String type, int number) {}
+
+    private final Set<Member> used = new HashSet<>();
+    private final Set<Member> defaulted = new HashSet<>();
+
+    private StoredShape() {}
+
+    /** Describes the fields that have a value. An unset field counts if the schema defines its value, as for an enum. Empty without such fields. */
+    public static ByteString of(Message message) {
+        var shape = new StoredShape();
+        shape.collect(message);
+        return shape.used.isEmpty() ? ByteString.EMPTY : shape.select(schemaOf(message.getDescriptorForType()));
+    }
+
+    /** Returns a clause that names the first field that this release would misread, by the rules for events, or "" if there is none. */
+    public static String faultOf(ByteString shape, Descriptor now) {
+        if (shape.isEmpty()) return "";
+        try {
+            var changes = SchemaComparison.ofMessage(EventSchema.parseFrom(shape), schemaOf(now));
+            return changes.isEmpty() ? "" : changes.get(0).what().replaceAll(" #\\d+", "");
+        } catch (InvalidProtocolBufferException damaged) {
+            return "the stored description of " + now.getFullName() + " is damaged";
+        }
+    }
+
+    private static EventSchema schemaOf(Descriptor message) {
+        return SCHEMAS.computeIfAbsent(message, any -> EventSchemas.of("", message));
+    }
+
+    private void collect(Message message) {
+        for (var field : message.getDescriptorForType().getFields()) {
+            var isSet = field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field);
+            if (!isSet && !hasDeclaredDefault(field)) continue;
+            var member = new Member(field.getContainingType().getFullName(), field.getNumber());
+            used.add(member);
+            if (!isSet) defaulted.add(member);
+            var content = message.getField(field);
+            for (var value : content instanceof List<?> list ? list : List.of(content)) {
+                if (value instanceof Message nested) collect(nested);
+                if (value instanceof EnumValueDescriptor constant)
+                    used.add(new Member(constant.getType().getFullName(), constant.getNumber()));
+            }
+        }
+    }
+
+    private static boolean hasDeclaredDefault(FieldDescriptor field) {
+        return (field.hasDefaultValue() || field.getType() == FieldDescriptor.Type.ENUM)
+                && !field.isRepeated()
+                && field.getRealContainingOneof() == null;
+    }
+
+    private ByteString select(EventSchema schema) {
+        var aliases = new HashMap<>(Map.of("", ""));
+        var shape = EventSchema.newBuilder();
+        for (var type : schema.getTypesList()) {
+            var selected = SchemaType.newBuilder();
+            for (var field : type.getFieldsList()) {
+                var member = new Member(type.getName(), field.getNumber());
+                if (!used.contains(member)) continue;
+                var copy = field.toBuilder().setType(alias(aliases, field.getType()));
+                // A oneof of its own says that the field does not depend on the first value of its enum.
+                if (field.getKind().equals("enum") && field.getOneof().isEmpty() && !defaulted.contains(member))
+                    copy.setOneof(Integer.toString(field.getNumber()));
+                selected.addFields(copy);
+            }
+            if (selected.getFieldsCount() > 0) shape.addTypes(selected.setName(alias(aliases, type.getName())));
+        }
+        return shape.build().toByteString();
+    }
+
+    private static String alias(Map<String, String> aliases, String type) {
+        return aliases.computeIfAbsent(type, any -> "#" + aliases.size());
+    }
+}
