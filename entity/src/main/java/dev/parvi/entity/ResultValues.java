@@ -1,93 +1,65 @@
 package dev.parvi.entity;
 
-import static java.util.Map.entry;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.ListValue;
 import com.google.protobuf.Message;
 import com.google.protobuf.NullValue;
-import com.google.protobuf.Struct;
+import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.Value;
+import dev.parvi.entity.util.StoredShape;
+import dev.parvi.protobuf.schema.EventSchemas;
 import dev.parvi.protobuf.schema.StoredNames;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.math.BigDecimal;
-import java.net.URI;
+import java.nio.ByteBuffer;
 import java.time.DateTimeException;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the results of steps to their stored form and back. A scalar is stored as its text, a record by the names of its components, a map as
- * a list of keys and values, and a message as its name and bytes. No stored value names a class: the code that reads it chooses the type. Not for
- * applications.
+ * a list of keys and values, and a message as its name and bytes. The code that reads a value chooses its type. Not for applications.
+ *
+ * <p>Several types have the same form, so a value also has notes: its kind, the {@link StoredShape} of a message, and the name of a record of a
+ * sealed interface. Notes are unknown fields of {@link Value}, which earlier releases neither write nor read. The elements of a collection are
+ * all read as one type, so a kind or shape is noted only on the first element that has it.
  */
 public final class ResultValues {
     private static final Value NULL =
             Value.newBuilder().setNullValue(NullValue.NULL_VALUE).build();
 
-    private static final Map<Class<?>, Function<String, Object>> SCALARS = Map.ofEntries(
-            entry(String.class, text -> text),
-            entry(Boolean.class, ResultValues::parseBoolean),
-            entry(Integer.class, Integer::valueOf),
-            entry(Long.class, Long::valueOf),
-            entry(Double.class, Double::valueOf),
-            entry(BigDecimal.class, BigDecimal::new),
-            entry(UUID.class, UUID::fromString),
-            entry(URI.class, URI::create),
-            entry(Instant.class, Instant::parse),
-            entry(OffsetDateTime.class, OffsetDateTime::parse),
-            entry(LocalDate.class, LocalDate::parse),
-            entry(Duration.class, Duration::parse));
+    private static final int KIND = 100;
+    private static final int SHAPE = 101;
+    private static final int CASE = 102;
 
     private ResultValues() {}
 
     /** Throws {@link IllegalArgumentException} with the part of the type that cannot be stored. */
     public static void requireSupported(Class<?> type) {
-        require(type, type.getSimpleName(), new HashSet<>());
+        ResultTypes.require(type, type.getSimpleName(), new HashSet<>());
     }
 
-    private static void require(Type type, String path, Set<Type> seen) {
-        var raw = raw(type);
-        if (!seen.add(type) || raw == Void.class || raw.isEnum() || SCALARS.containsKey(raw) || isMessage(raw)) return;
-        if (raw.isRecord())
-            for (var part : raw.getRecordComponents())
-                require(part.getGenericType(), path + "." + part.getName(), seen);
-        else if (type instanceof ParameterizedType generic && (raw == List.class || raw == Map.class))
-            for (var argument : generic.getActualTypeArguments()) require(argument, path, seen);
-        else
-            throw new IllegalArgumentException("the result of a step cannot be recorded, because " + path + " is a "
-                    + type.getTypeName() + "; return a Protobuf message, a text, a number, or a record of them");
-    }
-
-    private static boolean isMessage(Class<?> type) {
-        return Message.class.isAssignableFrom(type)
-                && Stream.of(type.getMethods())
-                        .anyMatch(method -> method.getName().equals("getDefaultInstance"));
-    }
-
-    private static Class<?> raw(Type type) {
-        if (type instanceof ParameterizedType generic) return raw(generic.getRawType());
-        return type instanceof Class<?> known
-                ? MethodType.methodType(known).wrap().returnType()
-                : Object.class;
+    /**
+     * Returns 16 bytes that identify the input of a step, in every release. Throws {@link IllegalArgumentException} unless the input could be a
+     * result, or is a list, set or map of such values.
+     */
+    public static ByteString digestOf(@Nullable Object input) {
+        var text = CanonicalInput.of(input);
+        // A charset would replace all unpaired surrogates with the same character.
+        var bytes = ByteBuffer.allocate(text.length() * Character.BYTES);
+        bytes.asCharBuffer().put(text);
+        return EventSchemas.digest(ByteString.copyFrom(bytes)).substring(0, 16);
     }
 
     /** Encodes what a step has returned. */
@@ -107,95 +79,138 @@ public final class ResultValues {
     }
 
     public static Value encode(@Nullable Object value) {
+        return encode(value, "", new HashSet<>());
+    }
+
+    private static Value encode(@Nullable Object value, String path, Set<List<Object>> noted) {
         if (value == null) return NULL;
-        if (value instanceof Record record) return encodeRecord(record);
-        if (value instanceof List<?> list) return list(list.stream());
-        if (value instanceof Map<?, ?> map)
-            return list(map.entrySet().stream().flatMap(entry -> Stream.of(entry.getKey(), entry.getValue())));
-        if (value instanceof Message message)
-            return list(Stream.of(
-                    StoredNames.of(message.getDescriptorForType()).get(0),
-                    Base64.getEncoder().encodeToString(message.toByteArray())));
-        return Value.newBuilder()
-                .setStringValue(value instanceof Enum<?> constant ? constant.name() : value.toString())
-                .build();
-    }
-
-    private static Value list(Stream<?> values) {
-        return Value.newBuilder()
-                .setListValue(ListValue.newBuilder()
-                        .addAllValues(values.map(ResultValues::encode).toList()))
-                .build();
-    }
-
-    private static Value encodeRecord(Record record) {
-        var fields = Struct.newBuilder();
-        try {
-            for (var part : record.getClass().getRecordComponents()) {
-                part.getAccessor().trySetAccessible();
-                fields.putFields(part.getName(), encode(part.getAccessor().invoke(record)));
-            }
-        } catch (ReflectiveOperationException failure) {
-            throw new IllegalArgumentException(
-                    "cannot read a " + record.getClass().getName(), failure);
+        if (value instanceof Record record) return encodeRecord(record, path, noted);
+        var encoded = Value.newBuilder();
+        String kind;
+        if (value instanceof List || value instanceof Set) {
+            kind = "list";
+            var parts = encoded.getListValueBuilder();
+            for (var part : (Collection<?>) value) parts.addValues(encode(part, path + "/", noted));
+        } else if (value instanceof Map<?, ?> map) {
+            kind = "map";
+            var parts = encoded.getListValueBuilder();
+            map.forEach((key, part) ->
+                    parts.addValues(encode(key, path + "/key", noted)).addValues(encode(part, path + "/", noted)));
+        } else if (value instanceof Message message) {
+            kind = "message";
+            var parts = encoded.getListValueBuilder();
+            parts.addValuesBuilder()
+                    .setStringValue(
+                            StoredNames.of(message.getDescriptorForType()).get(0));
+            parts.addValuesBuilder().setStringValue(Base64.getEncoder().encodeToString(message.toByteArray()));
+            var shape = StoredShape.of(message);
+            if (noted.add(List.of(path, shape))) addNote(encoded, SHAPE, shape);
+        } else {
+            kind = ResultTypes.kindOf(value);
+            encoded.setStringValue(ResultTypes.textOf(value));
         }
-        return Value.newBuilder().setStructValue(fields).build();
+        if (noted.add(List.of(path, kind)) || value instanceof Float)
+            addNote(encoded, KIND, ByteString.copyFromUtf8(kind));
+        return encoded.build();
+    }
+
+    private static Value encodeRecord(Record record, String path, Set<List<Object>> noted) {
+        var encoded = Value.newBuilder();
+        var fields = encoded.getStructValueBuilder();
+        var name = ResultTypes.caseOf(record);
+        ResultTypes.componentsOf(record)
+                .forEach((part, value) -> fields.putFields(part, encode(value, path + "/" + name + "." + part, noted)));
+        addNote(encoded, CASE, ByteString.copyFromUtf8(name));
+        return encoded.build();
+    }
+
+    private static void addNote(Value.Builder value, int number, ByteString note) {
+        if (!note.isEmpty())
+            value.mergeUnknownFields(UnknownFieldSet.newBuilder()
+                    .mergeLengthDelimitedField(number, note)
+                    .build());
+    }
+
+    private static ByteString note(Value value, int number) {
+        return ByteString.copyFrom(value.getUnknownFields().getField(number).getLengthDelimitedList());
+    }
+
+    private static void requireKind(Value value, Class<?> type, String kind, List<String> others) {
+        var stored = note(value, KIND).toStringUtf8();
+        // Each float has a note, so that a double of an earlier release is not rounded.
+        if (stored.isEmpty() ? type == Float.class : !stored.equals(kind) && !others.contains(stored))
+            throw unfit(type);
     }
 
     /** Throws {@link IllegalArgumentException} if the value does not fit the type. Its message does not contain the value, which may be private. */
     public static @Nullable Object decode(Value value, Type type) {
-        var raw = raw(type);
+        var raw = ResultTypes.raw(type);
         if (raw == Void.class || value.hasNullValue() && !(type instanceof Class<?> plain && plain.isPrimitive()))
             return null;
         try {
-            if (value.hasStructValue() && raw.isRecord())
-                return decodeRecord(value.getStructValue().getFieldsMap(), raw);
-            if (value.hasListValue()) return decodeList(value.getListValue().getValuesList(), type);
-            if (value.hasStringValue()) return decodeScalar(value.getStringValue(), raw);
+            if (value.hasStructValue())
+                return decodeRecord(value.getStructValue().getFieldsMap(), recordOf(value, raw));
+            if (value.hasListValue())
+                return ResultTypes.isMessage(raw) ? decodeMessage(value, raw) : decodeCollection(value, type);
+            if (value.hasStringValue()) return decodeScalar(value, raw);
         } catch (ReflectiveOperationException | InvalidProtocolBufferException unfit) {
             throw unfit(raw);
         }
         throw unfit(raw);
     }
 
-    private static Object decodeScalar(String text, Class<?> type) {
-        var parser = SCALARS.get(type);
-        if (parser == null)
-            return Stream.of(type.isEnum() ? type.getEnumConstants() : new Object[0])
-                    .filter(constant -> ((Enum<?>) constant).name().equals(text))
-                    .findFirst()
-                    .orElseThrow(() -> unfit(type));
+    private static Object decodeScalar(Value value, Class<?> type) {
+        var scalar = ResultTypes.scalar(type).orElseThrow(() -> unfit(type));
+        requireKind(value, type, scalar.kind(), scalar.reads());
         try {
-            return parser.apply(text);
+            return scalar.parser().apply(value.getStringValue());
         } catch (IllegalArgumentException | DateTimeException other) {
             throw unfit(type);
         }
     }
 
-    private static Boolean parseBoolean(String text) {
-        if (!text.equals("true") && !text.equals("false")) throw unfit(Boolean.class);
-        return text.equals("true");
+    private static Message decodeMessage(Value value, Class<?> type)
+            throws ReflectiveOperationException, InvalidProtocolBufferException {
+        requireKind(value, type, "message", List.of());
+        var parts = value.getListValue().getValuesList();
+        var prototype = (Message) type.getMethod("getDefaultInstance").invoke(null);
+        var declared = prototype.getDescriptorForType();
+        if (parts.size() != 2 || !StoredNames.of(declared).contains(parts.get(0).getStringValue())) throw unfit(type);
+        var fault = StoredShape.faultOf(note(value, SHAPE), declared);
+        if (!fault.isEmpty()) throw new IllegalArgumentException(fault);
+        return MessageBytes.parse(
+                prototype,
+                ByteString.copyFrom(Base64.getDecoder().decode(parts.get(1).getStringValue())));
     }
 
-    private static Object decodeList(List<Value> values, Type type)
-            throws ReflectiveOperationException, InvalidProtocolBufferException {
-        var raw = raw(type);
-        if (isMessage(raw) && values.size() == 2) {
-            var prototype = (Message) raw.getMethod("getDefaultInstance").invoke(null);
-            if (!StoredNames.of(prototype.getDescriptorForType())
-                    .contains(values.get(0).getStringValue())) throw unfit(raw);
-            return MessageBytes.parse(
-                    prototype,
-                    ByteString.copyFrom(Base64.getDecoder().decode(values.get(1).getStringValue())));
-        }
-        if (!(type instanceof ParameterizedType generic) || raw.isRecord()) throw unfit(raw);
+    private static Object decodeCollection(Value value, Type type) {
+        var raw = ResultTypes.raw(type);
+        if (!(type instanceof ParameterizedType generic)) throw unfit(raw);
+        requireKind(value, raw, raw == Map.class ? "map" : "list", List.of());
         var types = generic.getActualTypeArguments();
         var parts = new ArrayList<@Nullable Object>();
-        for (var value : values) parts.add(decode(value, types[parts.size() % types.length]));
+        for (var part : value.getListValue().getValuesList())
+            parts.add(decode(part, types[parts.size() % types.length]));
         if (raw == List.class) return parts;
-        var map = new LinkedHashMap<@Nullable Object, @Nullable Object>();
-        for (var n = 0; n + 1 < parts.size(); n += 2) map.put(parts.get(n), parts.get(n + 1));
-        return map;
+        if (raw == Set.class) {
+            var set = new LinkedHashSet<>(parts);
+            if (set.size() == parts.size()) return set;
+        } else if (raw == Map.class) {
+            var map = new LinkedHashMap<@Nullable Object, @Nullable Object>();
+            for (var n = 0; n + 1 < parts.size(); n += 2) map.put(parts.get(n), parts.get(n + 1));
+            if (map.size() * 2 == parts.size()) return map;
+        }
+        throw unfit(raw);
+    }
+
+    /** A record of a sealed interface is only read under its name: a stored {@code Declined} must not become an {@code Approved}. */
+    private static Class<?> recordOf(Value value, Class<?> type) {
+        var name = note(value, CASE).toStringUtf8();
+        if (name.isEmpty() && type.isRecord()) return type;
+        return ResultTypes.cases(type)
+                .filter(each -> each.isRecord() && each.getSimpleName().equals(name))
+                .findFirst()
+                .orElseThrow(() -> unfit(type));
     }
 
     /** A new component is null, zero or false. If another one is gone at the same time, it may have been renamed, and that value would be wrong. */
