@@ -44,10 +44,8 @@ final class DependencyRules {
             Map.entry("process", Set.of("protobuf", "entity")),
             Map.entry("core", Set.of("protobuf", "entity", "process", "persistence")),
             Map.entry("persistence", Set.of("tasks", "metrics", "protobuf", "entity", "core")),
-            Map.entry("sharding", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "core")),
-            Map.entry(
-                    "http",
-                    Set.of("tasks", "metrics", "traces", "transcoding", "protobuf", "entity", "process", "core")),
+            Map.entry("sharding", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "process", "core")),
+            Map.entry("http", Set.of("tasks", "metrics", "traces", "transcoding", "protobuf", "entity", "core")),
             Map.entry("client", Set.of("transcoding", "protobuf")),
             Map.entry("kafka", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "core", "http", "runtime")),
             Map.entry("servers", Set.of()),

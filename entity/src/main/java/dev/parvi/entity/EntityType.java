@@ -14,8 +14,10 @@ import dev.parvi.protobuf.OptionsProto;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessInterest;
 import dev.parvi.protobuf.ProcessJoined;
+import dev.parvi.protobuf.ProcessProgress;
 import dev.parvi.protobuf.ProcessReported;
 import dev.parvi.protobuf.ProcessTurn;
+import dev.parvi.protobuf.ProcessWrite;
 import dev.parvi.protobuf.schema.FormerState;
 import dev.parvi.protobuf.schema.ListIndex;
 import dev.parvi.protobuf.schema.ProcessService;
@@ -52,7 +54,7 @@ public final class EntityType<S extends Message, E extends Message> {
     private static final Method READ_METHOD =
             new Method(-4, ".Read", "", true, InnerQuery.getDefaultInstance(), InnerAnswer.getDefaultInstance());
 
-    /** Only the consumers of processes send these. */
+    /** Only Parvi sends these. */
     private static final Map<String, Method> PROCESS_METHODS = Stream.of(
                     new Method(-5, ".Advance", "", false, ProcessTurn.getDefaultInstance(), Empty.getDefaultInstance()),
                     new Method(-6, ".Wake", "", false, ProcessTurn.getDefaultInstance(), Empty.getDefaultInstance()),
@@ -74,7 +76,19 @@ public final class EntityType<S extends Message, E extends Message> {
                             StringValue.getDefaultInstance(),
                             ProcessInterest.getDefaultInstance()),
                     new Method(-11, ".Resume", "", false, ProcessTurn.getDefaultInstance(), Empty.getDefaultInstance()),
-                    new Method(-12, ".Forget", "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance()))
+                    new Method(-12, ".Forget", "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance()),
+                    new Method(
+                            -13, ".Record", "", false, ProcessWrite.getDefaultInstance(), Empty.getDefaultInstance()),
+                    new Method(
+                            -14,
+                            ".Progress",
+                            "",
+                            true,
+                            Empty.getDefaultInstance(),
+                            ProcessProgress.getDefaultInstance()),
+                    new Method(-15, ".Retry", "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance()),
+                    new Method(
+                            -16, ".Abandon", "", false, StringValue.getDefaultInstance(), Empty.getDefaultInstance()))
             .collect(Collectors.toUnmodifiableMap(Method::name, method -> method));
 
     private final String name;

@@ -22,7 +22,8 @@ final class EventNames {
         if (!origin.hasFinalOutcomes() || origin.isWebhook())
             cause.setOfClient(true).setPrincipal(command.principal());
         // Other senders number their commands. Their requests may contain a time, which differs in a repetition.
-        if (!origin.hasFinalOutcomes()) cause.setRequestDigest(RequestDigest.of(command.request()));
+        if (!origin.hasFinalOutcomes() && command.causeKey().isEmpty())
+            cause.setRequestDigest(RequestDigest.of(command.request()));
     }
 
     private static String keyOf(EntityCommand command) {

@@ -128,6 +128,12 @@ public final class OutcomeRecords {
                 && (digest.isEmpty() || digest.equals(digest(command.request())));
     }
 
+    /** Parses a reply. The reply to {@code Run} is empty, even if the result of the process has required fields. */
+    public static Message replyOf(EntityType<?, ?> type, EntityType.Method method, ByteString bytes)
+            throws InvalidProtocolBufferException {
+        return type.isRun(method) && bytes.isEmpty() ? method.reply() : MessageBytes.parse(method.reply(), bytes);
+    }
+
     /** Returns the outcome that a command gets from the record with its key. */
     static CommandOutcome read(EntityCommand command, OutcomeRecord known) {
         // Events of several principals may share the key of a consumer, and the origin of a webhook has its principal.
@@ -144,7 +150,7 @@ public final class OutcomeRecords {
             if (known.hasRejection())
                 return Rejection.ofField(
                         Rejection.Code.valueOf(rejected.getCode()), rejected.getField(), rejected.getMessage());
-            var reply = MessageBytes.parse(command.method().reply(), known.getReply());
+            var reply = replyOf(command.type(), command.method(), known.getReply());
             var erased = (known.getSenderDone() ? ErasedReply.HANDLED : ErasedReply.UNSEEN).mark();
             return new CommandOutcome.Completed(known.getReplyErased() ? erased : known.getRevision(), reply, true);
         } catch (InvalidProtocolBufferException | IllegalArgumentException damaged) {

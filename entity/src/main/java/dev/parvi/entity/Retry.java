@@ -37,6 +37,11 @@ public final class Retry {
         return new Retry(attempts, Duration.ofSeconds(1), PAUSE_MAX, Duration.ofSeconds(30));
     }
 
+    /** Returns a policy that never gives up, with the pauses and the time limit of {@link #times}. */
+    public static Retry forever() {
+        return new Retry(Integer.MAX_VALUE, Duration.ofSeconds(1), PAUSE_MAX, Duration.ofSeconds(30));
+    }
+
     /** Returns a policy whose pause starts at {@code first}, and doubles with each attempt up to {@code longest}. */
     public Retry pausing(Duration first, Duration longest) {
         if (first.isNegative() || first.compareTo(longest) > 0)

@@ -1,5 +1,6 @@
 package dev.parvi.process;
 
+import com.google.protobuf.Message;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Retry;
@@ -8,6 +9,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -24,10 +26,10 @@ public interface ProcessContext extends EntityClient {
     /** Returns who has started the process; empty if the caller was not authenticated. */
     String principal();
 
-    /** Returns the time at which the process has started, or last continued after a wait. */
+    /** Returns the time at which the process has started, or last continued after a wait or its cancellation. */
     Instant now();
 
-    /** Returns numbers that are the same in each replay. They can be guessed, so create secrets in a step. */
+    /** Returns numbers that follow from the id, principal and request of {@code Run}, also after a restore. They can be guessed, so create secrets in a step. */
     RandomGenerator random();
 
     /** Runs a step until it succeeds or throws {@link dev.parvi.entity.StepFailed}. Its pauses start at one second, and double up to five minutes. */
@@ -43,6 +45,70 @@ public interface ProcessContext extends EntityClient {
 
     /** Runs a step without a result until it succeeds or throws {@link dev.parvi.entity.StepFailed}. */
     void step(String name, Action code);
+
+    /**
+     * Runs a step without a result for an input, such as a text, a number or a date. A step in a loop needs an input, or a replay in another order
+     * would take one pass for another.
+     *
+     * <pre>{@code
+     * for (var seller : sellers) process.step("payout", seller, key -> provider.pay(key, seller));  // right
+     * for (var seller : sellers) process.step("payout", key -> provider.pay(key, seller));          // wrong
+     * }</pre>
+     */
+    default void step(String name, Comparable<?> input, Action code) {
+        step(name, input, void.class, withoutResult(code));
+    }
+
+    /** Runs a step without a result for a message. */
+    default void step(String name, Message input, Action code) {
+        step(name, input, void.class, withoutResult(code));
+    }
+
+    /** Runs a step without a result for an input, and registers its undo. */
+    default void step(String name, Object input, Action code, Undo<Void> undo) {
+        step(name, input, void.class, withoutResult(code), undo);
+    }
+
+    /** Runs a step for an input until it succeeds or gives up. */
+    default <T> T step(String name, Object input, Class<T> type, Step<T> code) {
+        return step(name, input, type, Retry.forever(), code);
+    }
+
+    /** Runs a step for an input until it succeeds or gives up, and registers its undo. */
+    default <T> T step(String name, Object input, Class<T> type, Step<T> code, Undo<T> undo) {
+        return step(name, input, type, Retry.forever(), code, undo);
+    }
+
+    /**
+     * Runs code that calls another system for an input, and records its result.
+     *
+     * @param input what the step is for: any value that could be a result, or a list of such values. It is part of the step's identity and key
+     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     */
+    default <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code) {
+        throw new UnsupportedOperationException("this context has no steps with an input");
+    }
+
+    /**
+     * Runs a step for an input, and registers its undo as a {@linkplain #onFailure compensation}. The undo runs if the step has begun, even if it has
+     * no result, and is repeated until it succeeds.
+     *
+     * <pre>{@code
+     * process.step("charge", order, key -> provider.charge(key, order), charge -> provider.revoke(charge.key()));
+     * }</pre>
+     */
+    default <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code, Undo<T> undo) {
+        throw new UnsupportedOperationException("this context has no steps with an undo");
+    }
+
+    @SuppressWarnings("NullAway")
+    private static Step<Void> withoutResult(Action code) {
+        return key -> {
+            code.run(key);
+            return null;
+        };
+    }
 
     void sleep(Duration time);
 
@@ -60,16 +126,36 @@ public interface ProcessContext extends EntityClient {
      * Visits each entity of a list once, as {@link dev.parvi.entity.EventContext#forEach} does. It counts as one call, because the process does not
      * keep the replies.
      *
-     * @param visit only sends commands and queries
+     * @param visit only sends commands and queries. A replay skips it, so it must not change variables: use {@link #collect}
      */
     void forEach(ListQuery list, Function<String, ? extends CompletableFuture<?>> visit);
 
-    /** Registers code that runs if the process ends with a rejection or is cancelled. The last one runs first. It may do all that the function may. */
+    /**
+     * Visits each entity of a list once, combines what the visits return, and records that.
+     *
+     * <pre>{@code
+     * long paid = process.collect(members, Long.class, 0L, Long::sum,
+     *         id -> wallets.debit(id, fee).handle((reply, rejection) -> rejection == null ? cents : 0L));
+     * }</pre>
+     *
+     * @param type as for the result of a step
+     * @param visit must handle its rejections, or the process is held: they would end the function without what the others have returned
+     */
+    default <T> T collect(
+            ListQuery list,
+            Class<T> type,
+            T initial,
+            BinaryOperator<T> combine,
+            Function<String, ? extends CompletableFuture<? extends T>> visit) {
+        throw new UnsupportedOperationException("this context cannot collect");
+    }
+
+    /** Registers code that runs if the process ends with a rejection or is cancelled. The last one runs first. It may do all that the function may, except register another. */
     void onFailure(Runnable compensation);
 
     /**
      * Marks a change of the code: {@code if (process.isAfter("fraud-check")) ...}. Returns false if the process has passed this place with code that
-     * lacked the marker. A process gets one answer for each name.
+     * lacked the marker. A process gets one answer for each name. To change the later passes of a loop, add the pass: {@code "tax-" + period}.
      */
     boolean isAfter(String change);
 
@@ -85,5 +171,11 @@ public interface ProcessContext extends EntityClient {
     interface Action {
         /** @param key as for {@link Step#run} */
         void run(String key) throws Exception;
+    }
+
+    /** The code that takes back a step. It runs as a step of its own. */
+    @FunctionalInterface
+    interface Undo<T> {
+        void run(StepOutcome<T> step) throws Exception;
     }
 }

@@ -1,6 +1,7 @@
 package dev.parvi.http;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.process.ReplyWait;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
@@ -21,7 +22,6 @@ import dev.parvi.http.exchange.RequestHead;
 import dev.parvi.http.exchange.RequestPath;
 import dev.parvi.metrics.HttpFigures;
 import dev.parvi.metrics.RequestMetrics;
-import dev.parvi.process.ReplyWait;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.traces.RequestSpan;
 import java.time.Duration;

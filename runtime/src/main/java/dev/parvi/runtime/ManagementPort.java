@@ -67,7 +67,7 @@ final class ManagementPort {
             new RetentionRoutes(node.store(), code.types(), obstacle).addTo(server);
             new HistoryRoutes(code.entities(), node.store(), snapshots).addTo(server);
             new DeletionRoutes(code.entities(), node, snapshots).addTo(server);
-            new ConsumerRoutes(positions).addTo(server);
+            new ConsumerRoutes(positions, processes).addTo(server);
             new ProcessRoutes(processes).addTo(server);
             new TimelineRoutes(node, code.consumers(), code.connectors()::topics).addTo(server);
             console(node, all.console()).addTo(server);

@@ -64,6 +64,7 @@ record ServedCode(
         roles.add(MemberRoles.SHORT_KEYS);
         roles.add(Consumers.EARLY_ROLE);
         roles.add(MemberRoles.EVENT_NAMES);
+        roles.add(MemberRoles.JOURNAL);
         if (settings.consumerWorkers() > DeliveryStore.WORKERS) roles.add(Consumers.DIVISION_ROLE);
         if (settings.runsConsumers()) roles.addAll(Consumers.roles(consumers, types()));
         return roles;

@@ -21,6 +21,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.metrics.EntityMetrics.End;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.sharding.threads.NodeThreads;
 import dev.parvi.traces.LogContext;
@@ -331,6 +332,8 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     private void onEventStored(Object stored) {
         var event = stored instanceof OutgoingEvent outgoing ? outgoing.event() : (EventRecord) stored;
+        if (pipeline.state() instanceof ProcessState process)
+            node.turns().onStored(new Logs.Entry(persistenceId, live.storedRevision() + 1, event), process);
         publish(ShownRevision.of(live.storedRevision() + 1, event.getGeneration())
                 .value());
         if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) purge.begin();

@@ -6,8 +6,8 @@ import com.google.protobuf.MessageLite;
 import dev.parvi.core.timers.CommandEnvelopes;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.protobuf.CommandBatch;
@@ -184,10 +184,10 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
     private CommandOutcome completed(CommandReply reply) {
         var type = EntityRegistry.ID.get(system).find(reply.getEntityType());
         var method = type == null ? null : type.method(reply.getMethod());
-        if (method == null) return unreadable(reply);
+        if (type == null || method == null) return unreadable(reply);
         var payload = reply.getCompleted();
         try {
-            Message message = MessageBytes.parse(method.reply(), payload.getPayload());
+            Message message = OutcomeRecords.replyOf(type, method, payload.getPayload());
             return new CommandOutcome.Completed(
                     payload.getRevision(), message, payload.getReplayed(), payload.getDependsOnContext());
         } catch (InvalidProtocolBufferException damaged) {

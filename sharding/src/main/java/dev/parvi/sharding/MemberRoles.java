@@ -11,6 +11,9 @@ public final class MemberRoles {
     /** The role of a node whose consumers shorten the keys that do not fit into a header. Others would give such an event a second key. */
     public static final String SHORT_KEYS = "short-keys";
 
+    /** The role of a node that reads the journals of processes. */
+    public static final String JOURNAL = "process-journal";
+
     private MemberRoles() {}
 
     /** Returns whether every member has the role, also those that are joining or leaving. Thread-safe. */

@@ -8,7 +8,9 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.metrics.EntityMetrics;
+import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.ProcessState;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Holds what the entity actors of one node share, such as settings, quarantine and counters. */
-final class NodeEntities {
+final class NodeEntities implements ProcessOwner {
     /**
      * A shard knows the last use of an entity only from the messages that pass it. It needs one within this fraction of the idle time, and
      * before this fraction of all entities in memory has been replaced.
@@ -38,6 +40,8 @@ final class NodeEntities {
     private final LongSupplier generation;
     private final BooleanSupplier namesEvents;
     private final BooleanSupplier shortensKeys;
+    private final Predicate<String> allHaveRole;
+    private volatile ShardedEntities.Turns turns = new ShardedEntities.Turns() {};
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
     private final ConcurrentHashMap<String, EntityMetrics> metrics = new ConcurrentHashMap<>();
@@ -61,6 +65,7 @@ final class NodeEntities {
         this.archive = archive;
         this.ownership = ownership;
         this.generation = generation;
+        this.allHaveRole = allHaveRole;
         this.namesEvents = () -> allHaveRole.test(MemberRoles.EVENT_NAMES);
         this.shortensKeys = () -> allHaveRole.test(MemberRoles.SHORT_KEYS);
         this.running = new RunningCode(this::metrics, settings.slowAfter());
@@ -157,6 +162,24 @@ final class NodeEntities {
     void onRecovered(String type, long nanos) {
         recovered.increment();
         metrics(type).onRecovered(nanos);
+    }
+
+    void runTurns(ShardedEntities.Turns runner) {
+        turns = runner;
+    }
+
+    ShardedEntities.Turns turns() {
+        return turns;
+    }
+
+    @Override
+    public boolean writesJournal() {
+        return allHaveRole.test(MemberRoles.JOURNAL);
+    }
+
+    @Override
+    public boolean isRunning(String process, ProcessState state) {
+        return turns.isRunning(process, state);
     }
 
     void listen(ShardedEntities.EventListener listener) {

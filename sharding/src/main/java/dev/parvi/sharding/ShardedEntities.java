@@ -1,6 +1,6 @@
 package dev.parvi.sharding;
 
-import com.google.protobuf.Message;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.entity.CommandOutcome;
@@ -10,11 +10,13 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
+import dev.parvi.process.ProcessEntity;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.Failure;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.NodeName;
 import dev.parvi.protobuf.NodeRisks;
+import dev.parvi.protobuf.ProcessState;
 import dev.parvi.sharding.allocation.Departure;
 import dev.parvi.sharding.allocation.DrainingAllocationStrategy;
 import dev.parvi.sharding.allocation.LeavingNodes;
@@ -105,8 +107,7 @@ public final class ShardedEntities implements EntityClient {
         return started;
     }
 
-    private static <S extends Message, E extends Message> ActorRef startRegion(
-            ActorSystem system, Entity<S, E> entity, NodeEntities node) {
+    private static ActorRef startRegion(ActorSystem system, Entity<?, ?> entity, NodeEntities node) {
         var settings = node.settings();
         var passivation = ClusterShardingSettings.PassivationStrategySettings$.MODULE$
                 .defaults()
@@ -116,7 +117,7 @@ public final class ShardedEntities implements EntityClient {
         var sharding = ClusterSharding.get(system);
         return sharding.start(
                 entity.type().name(),
-                EntityActor.props(entity, node),
+                EntityActor.props(ProcessEntity.ownedBy(entity, node), node),
                 ClusterShardingSettings.create(system).withPassivationStrategy(passivation),
                 new EntityMessages(settings.shards()),
                 new DrainingAllocationStrategy(
@@ -157,6 +158,21 @@ public final class ShardedEntities implements EntityClient {
     /** Passes each event that is stored from now on to the listener. */
     public void onStored(EventListener listener) {
         node.listen(listener);
+    }
+
+    /** Runs the turns of the processes that this node owns. Its methods must be quick. */
+    public interface Turns {
+        /** Takes an event of a process when the store has acknowledged it, before any answer shows it. */
+        default void onStored(Logs.Entry event, ProcessState state) {}
+
+        /** See {@link dev.parvi.process.journal.ProcessOwner#isRunning}. */
+        default boolean isRunning(String process, ProcessState state) {
+            return false;
+        }
+    }
+
+    public void runTurns(Turns turns) {
+        node.runTurns(turns);
     }
 
     /** Returns the threads for code of entities, which may block. */

@@ -2,7 +2,6 @@ package dev.parvi.metrics;
 
 import kamon.Kamon;
 import kamon.metric.Counter;
-import kamon.metric.Gauge;
 import kamon.metric.Histogram;
 import kamon.metric.MeasurementUnit;
 import kamon.metric.Metric;
@@ -43,26 +42,25 @@ public final class ConsumerMetrics {
     private final Counter early;
     private final Counter awaitedRejections;
     private final Counter otherRejections;
-    private final Gauge stopped;
+
     private final Counter failed;
-    private final Gauge held;
+
     private final Histogram lateness;
 
-    private ConsumerMetrics(String consumer, String slices) {
+    private ConsumerMetrics(String consumer) {
         this.consumer = consumer;
         handled = EVENTS.withTags(Tags.of("consumer", consumer, "outcome", "handled"));
         early = EARLY.withTags(Tags.of("consumer", consumer));
         failed = EVENTS.withTags(Tags.of("consumer", consumer, "outcome", "failed"));
-        held = HELD.withTags(Tags.of("consumer", consumer, "slices", slices));
+
         awaitedRejections = REJECTIONS.withTags(Tags.of("consumer", consumer, "awaited", "true"));
         otherRejections = REJECTIONS.withTags(Tags.of("consumer", consumer, "awaited", "false"));
-        stopped = STOPPED.withTags(Tags.of("consumer", consumer, "slices", slices));
+
         lateness = LATENESS.withTags(Tags.of("consumer", consumer));
     }
 
-    /** @param slices the part of the change feed for which the values are, such as {@code 0-3} */
-    public static ConsumerMetrics of(String consumer, String slices) {
-        return new ConsumerMetrics(consumer, slices);
+    public static ConsumerMetrics of(String consumer) {
+        return new ConsumerMetrics(consumer);
     }
 
     public void onHandled() {
@@ -95,8 +93,9 @@ public final class ConsumerMetrics {
         AGE.withTag("type", type).remove();
     }
 
-    public void showStopped(boolean isStopped) {
-        stopped.update(isStopped ? 1 : 0);
+    /** @param slices the part of the change feed that the worker has, such as {@code 0-3} */
+    public void showStopped(String slices, boolean isStopped) {
+        STOPPED.withTags(Tags.of("consumer", consumer, "slices", slices)).update(isStopped ? 1 : 0);
     }
 
     /** Records that a scheduled command is sent. */
@@ -105,8 +104,8 @@ public final class ConsumerMetrics {
     }
 
     /** Sets the number of entities that wait. */
-    public void showHeld(int entitiesHeld) {
-        held.update(entitiesHeld);
+    public void showHeld(String slices, int entitiesHeld) {
+        HELD.withTags(Tags.of("consumer", consumer, "slices", slices)).update(entitiesHeld);
     }
 
     /** Sets the age of the oldest event that waits for a consumer on any node. */

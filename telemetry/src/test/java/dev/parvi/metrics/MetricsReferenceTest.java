@@ -45,12 +45,12 @@ class MetricsReferenceTest {
             entities.onTaken(1);
             entities.onRecovered(1);
             entities.showRunning(Map.of("Deposit", Duration.ofSeconds(1)));
-            var consumer = ConsumerMetrics.of("follow-ups", "0-3");
+            var consumer = ConsumerMetrics.of("follow-ups");
             consumer.onHandled();
             consumer.onTimer(1);
             consumer.onStepRetried();
             ConsumerMetrics.showAge("wire", 1);
-            consumer.showHeld(1);
+            consumer.showHeld("0-3", 1);
             ConsumerMetrics.showLag("follow-ups", 1);
             var backup = new BackupMetrics();
             backup.showConfigured();

@@ -1,13 +1,13 @@
 package dev.parvi.testkit;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.process.ReplyWait;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
-import dev.parvi.process.ReplyWait;
 import dev.parvi.testkit.simulation.MemoryNode;
 import java.time.Clock;
 import java.time.Duration;

@@ -4,15 +4,14 @@ import static dev.parvi.testkit.errands.Jar.note;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.process.StoredCalls;
+import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EntityClient;
-import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.EventContext;
 import dev.parvi.process.ProcessContext;
-import dev.parvi.process.ProcessHost;
-import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessInfo.Status;
-import dev.parvi.protobuf.ProcessState;
 import dev.parvi.testkit.errands.Errand;
 import dev.parvi.testkit.errands.ErrandClient;
 import dev.parvi.testkit.errands.ErrandEntity;
@@ -27,6 +26,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -56,16 +56,51 @@ final class ProcessSimulationTest {
     }
 
     @Test
+    void processes_change_from_the_earlier_form_to_the_journal_without_a_second_key() {
+        for (var millis : List.of(1_500, 6_000))
+            simulation(new Errand(this::pay))
+                    .breaking(parts -> parts.delayJournal(Duration.ofMillis(millis)))
+                    .run(SEEDS);
+    }
+
+    @Test
     void a_turn_that_forgets_earlier_commands_is_found() {
-        assertFound("the money|each command once|held although the code has not changed", broken("state", result -> {
-            var state = (ProcessState) result;
-            return state.getTurn() == 1 ? state.toBuilder().clearCalls().build() : state;
-        }));
+        assertFound(
+                "the money|each command once|held although the code has not changed",
+                broken(
+                        "read",
+                        result -> ((CompletableFuture<?>) result)
+                                .thenApply(read -> ((List<?>) read)
+                                        .stream()
+                                                .map(entry -> renamed((Logs.Entry) entry))
+                                                .toList())));
+    }
+
+    private static Logs.Entry renamed(Logs.Entry entry) {
+        var event = StoredCalls.eventIn(entry).toBuilder();
+        if (!event.hasRecorded()) return entry;
+        event.getRecordedBuilder()
+                .getCallsBuilderList()
+                .forEach(call -> call.setName("forgotten").setOptional(true));
+        return new Logs.Entry(
+                entry.log(),
+                entry.revision(),
+                entry.event().toBuilder()
+                        .setPayload(event.build().toByteString())
+                        .build());
     }
 
     @Test
     void a_wait_without_its_timer_is_found() {
-        assertFound("has ended", broken("at", result -> (EntityClient) command -> new CompletableFuture<>()));
+        assertFound(
+                "has ended|never got an outcome|has a timer that is due",
+                broken(
+                        "schedule",
+                        schedule -> changed(
+                                Schedule.class,
+                                (Schedule) schedule,
+                                "due",
+                                due -> CompletableFuture.completedFuture(List.of()))));
     }
 
     /** The text of the request is the receiver. An even amount is paid by another process. */
@@ -134,40 +169,27 @@ final class ProcessSimulationTest {
         });
     }
 
-    /** Returns the process with a delivery in which one method has another result. */
-    private EventConsumer<?> broken(String method, UnaryOperator<Object> change) {
-        var errand = new Errand(this::pay);
-        return new EventConsumer<ProcessEvent>() {
-            @Override
-            public EntityType<?, ProcessEvent> type() {
-                return ErrandEntity.TYPE;
-            }
-
-            @Override
-            public String name() {
-                return errand.name();
-            }
-
-            @Override
-            protected void accept(ProcessEvent event, EventContext context) throws Exception {
-                errand.deliver(event, (ProcessHost) Proxy.newProxyInstance(
-                        getClass().getClassLoader(), new Class<?>[] {ProcessHost.class}, (self, called, arguments) -> {
-                            try {
-                                var result = called.invoke(context, arguments);
-                                return called.getName().equals(method) ? change.apply(result) : result;
-                            } catch (InvocationTargetException thrown) {
-                                throw thrown.getCause();
-                            }
-                        }));
-            }
-
-            @Override
-            protected void startedFromState(EventContext context) {}
-        };
+    /** Gives the workers a store in which one method has another result. */
+    private static Consumer<Surroundings> broken(String method, UnaryOperator<Object> change) {
+        return parts ->
+                parts.decorateStores(same -> same, store -> changed(DeliveryStore.class, store, method, change));
     }
 
-    private void assertFound(String violation, EventConsumer<?> function) {
-        assertThatThrownBy(() -> simulation(function).run(SEEDS))
+    private static <T> T changed(Class<T> type, T real, String method, UnaryOperator<Object> change) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, called, arguments) -> {
+                    try {
+                        var result = called.invoke(real, arguments);
+                        return called.getName().equals(method) ? change.apply(result) : result;
+                    } catch (InvocationTargetException thrown) {
+                        throw thrown.getCause();
+                    }
+                }));
+    }
+
+    private void assertFound(String violation, Consumer<Surroundings> fault) {
+        assertThatThrownBy(
+                        () -> simulation(new Errand(this::pay)).breaking(fault).run(SEEDS))
                 .isInstanceOf(AssertionError.class)
                 .message()
                 .matches("(?s)seed \\d+: [^\n]*(" + violation + ").*");

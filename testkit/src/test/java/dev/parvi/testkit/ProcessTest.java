@@ -13,6 +13,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.process.ProcessContext;
+import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessInfo.Status;
 import dev.parvi.testkit.errands.Errand;
@@ -54,12 +55,13 @@ final class ProcessTest {
             return note(receipt, add(process, "a", 5).getAmount());
         });
 
-        assertThat(errands.run("e", NOTHING)).isEqualTo(note("errand/e/1/charge", 10));
+        assertThat(errands.run("e", NOTHING)).isEqualTo(note(log.get(2), 10));
         assertThat(errands.run("e", NOTHING).getAmount()).isEqualTo(10);
         assertThat(log).filteredOn("replay"::equals).hasSize(5);
         assertThat(log)
-                .filteredOn(line -> line.startsWith("errand"))
-                .containsExactly("errand/e/1/charge", "errand/e/2/charge");
+                .filteredOn(line -> line.matches("\\p{XDigit}{32}"))
+                .hasSize(2)
+                .doesNotHaveDuplicates();
         assertThat(amount("a")).isEqualTo(10);
     }
 
@@ -81,7 +83,7 @@ final class ProcessTest {
                 add(process, "a", 1);
                 process.onFailure(() -> {
                     process.sleep(ofHours(1));
-                    process.step(name, this::logged);
+                    process.step(name, key -> log.add(name));
                     add(process, "a", -1);
                 });
             }
@@ -98,7 +100,7 @@ final class ProcessTest {
                         Rejection.class,
                         rejection -> assertThat(List.of(rejection.code(), rejection.field()))
                                 .containsExactly(Rejection.Code.OUT_OF_RANGE, "amount"));
-        assertThat(log).containsExactly("errand/e/1/second", "errand/e/1/first");
+        assertThat(log).containsExactly("second", "first");
         assertThat(amount("a")).isZero();
         assertThat(errands.get("e").getStatus()).isEqualTo(Status.REJECTED);
     }
@@ -170,7 +172,7 @@ final class ProcessTest {
 
         entities.advance(ofSeconds(1));
         assertThatThrownBy(() -> errands.run("e", NOTHING)).hasMessage("the step \"charge\" has failed");
-        assertThat(log).hasSize(3).containsOnly("errand/e/1/charge");
+        assertThat(log).hasSize(3).containsOnly(log.get(0));
         assertThat(amount("undone")).isOne();
     }
 
@@ -233,7 +235,8 @@ final class ProcessTest {
         for (var id : List.of("old", "unmarked")) errands.start(id, NOTHING);
 
         errand.replace((request, process) -> {
-            if (process.id().equals("unmarked") || process.isAfter("check")) process.step("check", this::logged);
+            if (process.id().equals("unmarked") || process.isAfter("check"))
+                process.step("check", key -> log.add(process.id()));
             return Errand.nudge(process, ofDays(1)).orElseThrow();
         });
         errands.start("new", NOTHING);
@@ -246,7 +249,7 @@ final class ProcessTest {
             return Errand.nudge(process, ofDays(1)).orElseThrow();
         });
         errands.nudge("new", NOTHING);
-        assertThat(log).containsExactly("errand/new/1/check");
+        assertThat(log).containsExactly("new");
         assertThat(List.of(errands.get("old"), errands.get("new")))
                 .map(ProcessInfo::getStatus)
                 .containsOnly(Status.COMPLETED);
@@ -289,7 +292,7 @@ final class ProcessTest {
     @Test
     void a_process_waits_for_others_and_passes_its_cancellation_on() {
         errand.replace((request, process) -> {
-            process.onFailure(() -> process.step("undo", this::logged));
+            process.onFailure(() -> process.step("undo", key -> log.add(process.id())));
             if (request.getAmount() > 0)
                 return Errand.nudge(process, ofDays(request.getAmount())).orElse(request);
             var children = ErrandClient.of(process);
@@ -301,7 +304,7 @@ final class ProcessTest {
         assertThat(errands.get("p").getWaitsFor()).isEqualTo("the process errand/p50");
 
         errands.cancel("q");
-        assertThat(log).containsExactly("errand/q50/1/undo", "errand/q40/1/undo", "errand/q/1/undo");
+        assertThat(log).containsExactly("q50", "q40", "q");
         assertThat(errands.get("q").getStatus()).isEqualTo(Status.CANCELLED);
         entities.advance(ofDays(50));
         assertThat(errands.run("p", NOTHING).getAmount()).isEqualTo(90);
@@ -366,15 +369,20 @@ final class ProcessTest {
     }
 
     @Test
-    void too_many_replies_end_a_process_by_name_and_after_its_compensations() {
+    void too_many_replies_hold_a_process_whatever_it_catches() {
         JarClient.blocking(entities).add("large", note("x".repeat(100_000), 0));
         errand.replace((request, process) -> {
             process.onFailure(() -> add(process, "undone", 1));
-            while (true) JarClient.blocking(process).get("large", Empty.getDefaultInstance());
+            try {
+                while (true) JarClient.blocking(process).get("large", Empty.getDefaultInstance());
+            } catch (RuntimeException any) {
+                return NOTHING;
+            }
         });
 
         assertThatThrownBy(() -> errands.run("e", NOTHING)).hasMessageContaining("10,000 calls, and 1 MiB");
-        assertThat(amount("undone")).isOne();
+        assertThat(amount("undone")).isZero();
+        assertThat(errands.get("e").getHeld()).isEqualTo(HoldReason.LIMIT_REACHED);
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.RefusedCommand;
 import dev.parvi.protobuf.StepResult;
 import java.time.Duration;
@@ -17,7 +18,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -55,6 +55,9 @@ public final class CommandSender implements DeliveryClient {
     private long differsAt = Tick.NEVER;
     private boolean isStalled;
     private volatile boolean isClosed;
+    private volatile boolean isOutdated;
+    private volatile boolean waitsElsewhere;
+    private volatile CompletableFuture<Void> news = Futures.done();
 
     /** Why the delivery fails as soon as its steps have ended. */
     private @Nullable RuntimeException failed;
@@ -81,7 +84,7 @@ public final class CommandSender implements DeliveryClient {
         answers.replaceRecorded();
     }
 
-    Activity activity() {
+    public Activity activity() {
         return activity;
     }
 
@@ -141,14 +144,42 @@ public final class CommandSender implements DeliveryClient {
         return true;
     }
 
-    @Override
+    /** Returns whether the entity has stored such an event after the delivered one. Blocks. */
     public boolean isFollowedBy(Predicate<Logs.Entry> kind) {
         return states.isFollowedBy(context.stored(), kind);
     }
 
-    @Override
-    public Optional<WorkerHost> host() {
-        return Optional.of(host);
+    public WorkerHost workerHost() {
+        return host;
+    }
+
+    /** Returns the state of the entity at this place, which is not before the event. Blocks. */
+    public Message stateAt(long place) {
+        return place == context.stored().revision()
+                ? state()
+                : states.at(context.stored().log(), place);
+    }
+
+    /** Returns a future that completes when the worker sees a later event of the entity, or no longer needs the delivery. Thread-safe. */
+    public CompletableFuture<Void> news() {
+        var next = new CompletableFuture<Void>();
+        news = next;
+        return next;
+    }
+
+    void onNews(boolean outdates) {
+        if (outdates) isOutdated = true;
+        news.complete(null);
+    }
+
+    public boolean isOutdated() {
+        return isOutdated;
+    }
+
+    /** Sets whether the delivery only waits for work elsewhere, and so takes no place of its worker. Thread-safe. */
+    public void setWaitsElsewhere(boolean waitsElsewhere) {
+        this.waitsElsewhere = waitsElsewhere;
+        if (waitsElsewhere) host.wake();
     }
 
     @Override
@@ -245,7 +276,7 @@ public final class CommandSender implements DeliveryClient {
 
     /** Returns whether all commands wait for receivers that are not available. */
     boolean isStalled() {
-        return isStalled;
+        return isStalled || waitsElsewhere;
     }
 
     /** Returns why the last attempt got no outcome, or an empty string. */

@@ -15,6 +15,9 @@ public sealed interface Consequence {
     /** A command that was sent at once. */
     record Sent(String receiver, String key) implements Consequence {}
 
+    /** The event with which a process has ended its turn. */
+    record Stored(long revision) implements Consequence {}
+
     /** @param key the idempotency key, unless the consumer has chosen one */
     record Scheduled(String receiver, String key, String method, String timer) implements Consequence {}
 

@@ -79,6 +79,16 @@ public final class Delivery {
         return sender.activity();
     }
 
+    /** Reports that the entity has stored a later event. */
+    public void onLaterEvent() {
+        sender.onNews(false);
+    }
+
+    /** Reports that the result no longer counts. */
+    public void onOutdated() {
+        sender.onNews(true);
+    }
+
     public boolean isOver() {
         return isOver;
     }

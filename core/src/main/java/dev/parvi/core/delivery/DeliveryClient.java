@@ -1,11 +1,8 @@
 package dev.parvi.core.delivery;
 
 import com.google.protobuf.Message;
-import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.protobuf.StepResult;
-import java.util.Optional;
-import java.util.function.Predicate;
 
 /** Does what a consumer asks of its {@link DeliveryContext}. The methods of this interface block the thread of the consumer. */
 public interface DeliveryClient extends EntityClient {
@@ -18,15 +15,6 @@ public interface DeliveryClient extends EntityClient {
     /** Returns the answer of {@link dev.parvi.entity.EventContext#isAfter} for a name in its stored form. */
     default boolean isAfter(String marker) {
         return true;
-    }
-
-    default boolean isFollowedBy(Predicate<Logs.Entry> kind) {
-        return false;
-    }
-
-    /** Returns what surrounds the worker, unless a test delivers the event without one. */
-    default Optional<WorkerHost> host() {
-        return Optional.empty();
     }
 
     /** Returns whether the event before this one is no longer stored. */

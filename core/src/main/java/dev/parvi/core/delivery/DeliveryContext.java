@@ -11,7 +11,6 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.KeySpelling;
@@ -24,10 +23,8 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
-import dev.parvi.process.ProcessHost;
 import dev.parvi.protobuf.EventsRemoved;
 import dev.parvi.protobuf.Expiry;
-import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.Tombstone;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -42,9 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * The context of one delivery of an event, on a node, in the testkit and in the drill. Gives commands their keys, gathers the changes of timers, and
  * determines the end of the delivery. Thread-safe.
  */
-public final class DeliveryContext implements ProcessHost {
+public final class DeliveryContext implements EventContext {
     /** Whether a class overrides {@code startedFromState}. A generated proxy, which has "$$" in its name, overrides every method. */
     private static final ClassValue<Boolean> TAKES_STATE = new ClassValue<>() {
         @Override
@@ -271,29 +266,21 @@ public final class DeliveryContext implements ProcessHost {
 
     @Override
     public void forEach(ListQuery list, Function<String, ? extends CompletableFuture<?>> visit) {
-        forEach(
-                list.request(),
-                visit,
-                progress -> client.host()
-                        .ifPresent(host -> host.observer().inform("is at " + progress + " for " + stored.log())));
+        FanOut.run(this, list.request(), visit, progress -> {
+                    if (client instanceof CommandSender sender)
+                        sender.workerHost().observer().inform("is at " + progress + " for " + stored.log());
+                })
+                .ifPresent(first -> {
+                    throw first;
+                });
     }
 
-    @Override
-    public void forEach(
-            ListQuery.Request list,
-            Function<String, ? extends CompletableFuture<?>> visit,
-            Consumer<String> onProgress) {
-        FanOut.run(this, list, visit, onProgress);
+    /** Returns the worker's side of the delivery. Processes need it, so they run only in workers. */
+    public CommandSender sender() {
+        return (CommandSender) client;
     }
 
-    @Override
-    public boolean isFollowedBy(Predicate<ProcessEvent> kind) {
-        var prototype = ProcessEvent.getDefaultInstance();
-        return failingWith(
-                () -> client.isFollowedBy(later -> later.has(prototype) && kind.test(later.payload(prototype))));
-    }
-
-    @Override
+    /** Starts the time limit of the delivery again. */
     public void onProgress() {
         hasProgress.set(true);
     }
@@ -301,29 +288,6 @@ public final class DeliveryContext implements ProcessHost {
     /** Returns whether {@link #onProgress} was called since the last call of this method. */
     boolean takeProgress() {
         return hasProgress.getAndSet(false);
-    }
-
-    @Override
-    public int callsPerTurn() {
-        return client.host().map(WorkerHost::callsPerTurn).orElse(CALLS_PER_TURN);
-    }
-
-    @Override
-    public RuntimeException differs(String how) {
-        return Withheld.differing(how);
-    }
-
-    @Override
-    public void onFailedAttempt(String sentence, boolean isLast) {
-        client.host().map(WorkerHost::observer).ifPresent(observer -> {
-            observer.warn(sentence);
-            if (!isLast) observer.onStepRetried();
-        });
-    }
-
-    @Override
-    public @Nullable EntityType<?, ?> typeOf(String name) {
-        return client.host().map(host -> host.type(name)).orElse(null);
     }
 
     @Override
@@ -472,7 +436,6 @@ public final class DeliveryContext implements ProcessHost {
         isForced = true;
     }
 
-    @Override
     public boolean isForced() {
         return isForced;
     }

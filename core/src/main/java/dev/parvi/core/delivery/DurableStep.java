@@ -129,7 +129,8 @@ public final class DurableStep<T> {
         if (retry == null) return new Attempt(result(number).build(), failure);
         if (number >= retry.attempts()) return last(number, cause.toString());
         var pause = RetryPolicy.pause(number, retry.firstPause(), retry.longestPause());
-        var sentence = "attempt " + number + " of " + retry.attempts() + " of " + this + " has failed: " + cause;
+        var limit = retry.attempts() == Integer.MAX_VALUE ? "" : " of " + retry.attempts();
+        var sentence = "attempt " + number + limit + " of " + this + " has failed: " + cause;
         return new Attempt(result(number).build(), new NextAttempt(sentence, pause, failure));
     }
 

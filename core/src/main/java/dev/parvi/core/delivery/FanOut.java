@@ -1,37 +1,42 @@
 package dev.parvi.core.delivery;
 
+import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.protobuf.HoldReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Visits the entities of a list within one delivery. The delivery records the pages, so a repetition visits the same ids in the same order. */
-final class FanOut {
+/** Visits the entities of a list. A delivery records the pages, so a repetition visits the same ids in the same order. */
+public final class FanOut {
     /** A delivery keeps some hundred bytes for each command. */
     private static final int IDS_MAX = 250_000;
 
     private static final int PAGE = 1_000;
-    private static final int GROUP = 64;
+    public static final int GROUP = 64;
     private static final int REPORTED_EVERY = 16 * GROUP;
 
     private FanOut() {}
 
-    static void run(
+    /** Returns the first rejection of a visit, after all visits. */
+    public static Optional<Rejection> run(
             DeliveryContext context,
             ListQuery.Request list,
             Function<String, ? extends CompletableFuture<?>> visit,
             Consumer<String> onProgress) {
-        var ids = idsOf(context, list);
+        var ids = idsOf(list, request -> {
+            context.onProgress();
+            return Failures.await(context.list(request));
+        });
         Rejection first = null;
         for (var from = 0; from < ids.size(); from += GROUP) {
             context.onProgress();
-            if (from > 0 && from % REPORTED_EVERY == 0)
-                onProgress.accept("entity " + from + " of " + ids.size() + " in a fan-out to "
-                        + list.type().name());
+            report(list, from, ids.size(), onProgress);
             var visits = ids.subList(from, Math.min(ids.size(), from + GROUP)).stream()
                     .map(id -> begin(visit, id))
                     .toList();
@@ -42,7 +47,14 @@ final class FanOut {
                     if (first == null) first = rejection;
                 }
         }
-        if (first != null) throw first;
+        return Optional.ofNullable(first);
+    }
+
+    /** Reports the progress before some of the groups. */
+    public static void report(ListQuery.Request list, int visited, int total, Consumer<String> onProgress) {
+        if (visited > 0 && visited % REPORTED_EVERY == 0)
+            onProgress.accept("entity " + visited + " of " + total + " in a fan-out to "
+                    + list.type().name());
     }
 
     /** A client that blocks throws its rejection. */
@@ -54,13 +66,12 @@ final class FanOut {
         }
     }
 
-    private static List<String> idsOf(DeliveryContext context, ListQuery.Request list) {
+    public static List<String> idsOf(ListQuery.Request list, Function<ListQuery.Request, ListQuery.Page> pages) {
         var ids = new ArrayList<String>();
         var cursor = "";
         do {
-            context.onProgress();
             var page = read(
-                    context,
+                    pages,
                     new ListQuery.Request(
                             list.type(),
                             list.conditions(),
@@ -69,17 +80,19 @@ final class FanOut {
                             list.isWhole() ? PAGE : list.limit()));
             ids.addAll(page.ids());
             if (ids.size() > IDS_MAX)
-                throw new IllegalStateException("forEach visits at most 250,000 entities, but the list of "
-                        + list.type().name() + " has more; divide it by a condition");
+                throw new Withheld(
+                        HoldReason.LIMIT_REACHED,
+                        "forEach visits at most 250,000 entities, but the list of "
+                                + list.type().name() + " has more; divide it by a condition");
             cursor = list.isWhole() ? page.next() : "";
         } while (!cursor.isEmpty());
         return ids;
     }
 
     /** A list without an index is a mistake in the code, and must not pass for the rejection of a visit. */
-    private static ListQuery.Page read(DeliveryContext context, ListQuery.Request request) {
+    private static ListQuery.Page read(Function<ListQuery.Request, ListQuery.Page> pages, ListQuery.Request request) {
         try {
-            return Failures.await(context.list(request));
+            return pages.apply(request);
         } catch (Rejection invalid) {
             throw new IllegalArgumentException(invalid.field() + ": " + invalid.message(), invalid);
         }

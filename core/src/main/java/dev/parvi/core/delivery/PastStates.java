@@ -57,7 +57,11 @@ public final class PastStates {
         return found.get();
     }
 
-    Message after(Logs.Entry event) {
+    Message at(String entity, long place) {
+        return after(await(LogPages.first(host.store(), entity, place, place)).orElseThrow());
+    }
+
+    public Message after(Logs.Entry event) {
         var name = event.log();
         var reference = kept.remove(name);
         var pipeline = reference == null ? null : reference.get();

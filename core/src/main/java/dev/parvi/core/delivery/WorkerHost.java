@@ -8,7 +8,6 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Rejection;
-import dev.parvi.process.ProcessHost;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.SnapshotRecord;
 import java.time.Duration;
@@ -45,11 +44,6 @@ public interface WorkerHost {
     List<String> consumers();
 
     int idBytesMax();
-
-    /** See {@link ProcessHost#callsPerTurn}. */
-    default int callsPerTurn() {
-        return ProcessHost.CALLS_PER_TURN;
-    }
 
     /** Returns the number of events that the worker may deliver at a time, at least 2. */
     int deliveriesMax();
@@ -123,8 +117,15 @@ public interface WorkerHost {
         /** Reports that the last attempt of a step has failed. */
         default void onGivenUp(String event, String step, String reason) {}
 
-        /** Reports that an attempt of a step of a process has failed, and that another one follows. */
-        default void onStepRetried() {}
+        /**
+         * Reports a failed attempt of a step of a process.
+         *
+         * @param cause null if its stack trace is not worth repeating
+         */
+        default void onAttemptFailed(String sentence, @Nullable Throwable cause, boolean isLast) {}
+
+        /** Reports code that works, but should be changed. Each replay reports it again. */
+        default void onAdvice(String sentence) {}
 
         /** Reports the start of an attempt to send the command of a timer. */
         default Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {

@@ -5,10 +5,11 @@ import dev.parvi.core.delivery.Delivery;
 import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.core.delivery.PastStates;
 import dev.parvi.core.delivery.Tick;
-import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.process.ProcessWorker;
+import dev.parvi.core.process.TurnHost;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.Entity;
@@ -19,12 +20,14 @@ import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,17 +35,19 @@ import org.jspecify.annotations.Nullable;
  * Delivers one event with the rules of a worker, but only as far as the store has the outcomes. It ends at the first command or step that would take
  * effect. Code of a consumer outside of steps runs as in any repeated delivery.
  */
-final class DryDelivery implements WorkerHost, EntityClient {
+final class DryDelivery implements TurnHost, EntityClient {
     /** A delivery that differs waits for commands in another order. Its time passes at once if nothing has happened for this long. */
     private static final long QUIET_MILLIS = 500;
 
     private final DeliveryStore store;
     private final Map<String, Entity<?, ?>> entities;
     private final Semaphore wakeUps = new Semaphore(0);
+    private final Consumer<String> onAdvice;
     private volatile boolean isAtEffect;
     private volatile String delivered = "";
 
-    DryDelivery(DeliveryStore store, Map<String, Entity<?, ?>> entities) {
+    DryDelivery(DeliveryStore store, Map<String, Entity<?, ?>> entities, Consumer<String> onAdvice) {
+        this.onAdvice = onAdvice;
         this.entities = entities;
         this.store = (DeliveryStore) Proxy.newProxyInstance(
                 DeliveryStore.class.getClassLoader(),
@@ -55,7 +60,7 @@ final class DryDelivery implements WorkerHost, EntityClient {
     Optional<Throwable> deliver(EventConsumer<?> consumer, Logs.Entry event) throws InterruptedException {
         delivered = event.log();
         var uptime = 0L;
-        var sender = new CommandSender(this, consumer, event, new PastStates(this), Map.of());
+        var sender = new CommandSender(this, ProcessWorker.of(consumer), event, new PastStates(this), Map.of());
         var delivery = new Delivery(this, sender, false, new Tick(0, uptime));
         while (true) {
             wakeUps.drainPermits();
@@ -164,6 +169,29 @@ final class DryDelivery implements WorkerHost, EntityClient {
 
     @Override
     public Observer observer() {
-        return new Observer() {};
+        return new Observer() {
+            @Override
+            public void onAdvice(String sentence) {
+                onAdvice.accept(sentence);
+            }
+        };
+    }
+
+    @Override
+    public Tick tick() {
+        return new Tick(System.currentTimeMillis(), 0);
+    }
+
+    @Override
+    public Runnable after(Duration pause, Runnable task) {
+        var due = new CompletableFuture<Boolean>().completeOnTimeout(true, pause.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = due.thenRun(task);
+        return () -> due.cancel(false);
+    }
+
+    /** A turn in the earlier form must show its failure, and not leave it to the next turn. */
+    @Override
+    public boolean writesJournal() {
+        return false;
     }
 }

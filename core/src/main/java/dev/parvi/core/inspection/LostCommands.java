@@ -8,6 +8,7 @@ import dev.parvi.core.copy.WorkerPool;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RemovalLog;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
@@ -22,6 +23,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.StoredRole;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.ProcessEvent;
@@ -92,8 +94,9 @@ public final class LostCommands {
      *
      * @param events its events; the last one has the outcome
      * @param repetitions by the revision of each event, the place of the one that repeats it in the current store
+     * @param origin the sender
      */
-    public record Missing(List<Logs.Entry> events, Status status, Map<Long, Long> repetitions) {
+    public record Missing(List<Logs.Entry> events, Origin origin, Status status, Map<Long, Long> repetitions) {
         public String entity() {
             return events.get(0).log();
         }
@@ -110,11 +113,6 @@ public final class LostCommands {
         /** Returns false if it follows from an event, so that its consumer repeats it. */
         public boolean isFromOutside() {
             return origin().event().isEmpty();
-        }
-
-        /** Returns the sender. */
-        public Origin origin() {
-            return Origin.of(last().getOutcome());
         }
     }
 
@@ -349,10 +347,25 @@ public final class LostCommands {
                         ? isDeleted()
                         : byKey.isPresent() || !repetitions.isEmpty() || isStartedAgain(last);
                 return new Missing(
-                        events, isRepeated ? Status.REPEATED : withoutEvents(events), Map.copyOf(repetitions));
+                        events,
+                        originOf(events),
+                        isRepeated ? Status.REPEATED : withoutEvents(events),
+                        Map.copyOf(repetitions));
             } catch (DamagedRecord damaged) {
-                return new Missing(events, Status.UNKNOWN, Map.of());
+                return new Missing(events, originOf(events), Status.UNKNOWN, Map.of());
             }
+        }
+
+        /** A process writes its journal without keys. Each such write follows from the event before it. */
+        private Origin originOf(List<Logs.Entry> events) {
+            var last = lastOf(events);
+            if (last.event().hasOutcome()
+                    || !last.event().getMethod().startsWith(".")
+                    || !last.has(ProcessEvent.getDefaultInstance()))
+                return Origin.of(last.event().getOutcome());
+            var place = events.get(0).revision() - 1;
+            return StoredCalls.originAt(
+                    LostSteps.at(old, entity, place).orElse(new Logs.Entry(entity, place, last.event())));
         }
 
         /** Retention may have removed a repetition. The digest of a key proves that, and the time of a key only allows it. */
@@ -375,12 +388,10 @@ public final class LostCommands {
             var ours = new Logs.Entry(entity, 1, StoredEvents.require(first))
                     .payload(prototype)
                     .getStarted();
-            return ours.toBuilder()
-                    .clearTime()
-                    .build()
-                    .equals(lost.payload(prototype).getStarted().toBuilder()
-                            .clearTime()
-                            .build());
+            var theirs = lost.payload(prototype).getStarted();
+            return ours.hasTime()
+                    && ours.getPrincipal().equals(theirs.getPrincipal())
+                    && ProcessEvents.requestOf(ours).equals(ProcessEvents.requestOf(theirs));
         }
 
         private boolean isDeleted() {

@@ -1,19 +1,22 @@
 package dev.parvi.core.inspection;
 
+import com.google.protobuf.ByteString;
 import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.core.copy.WorkerPool;
 import dev.parvi.core.delivery.EventKeys;
 import dev.parvi.core.inspection.LostCommands.Status;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.process.StoredCalls;
+import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.PlannedSteps;
+import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.StepResult;
 import java.util.ArrayList;
@@ -22,7 +25,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the steps that consumers have run on an old store, and of which its successor has no record. They may have reached other systems. */
@@ -86,6 +91,62 @@ public final class LostSteps {
         return steps;
     }
 
+    /** Returns the steps that processes have recorded with these lost commands. */
+    public List<Step> inJournals(List<LostCommands.Missing> commands) {
+        var byProcess = commands.stream()
+                .flatMap(command -> command.events().stream())
+                .filter(event -> !stepsIn(event).isEmpty())
+                .collect(Collectors.groupingBy(Logs.Entry::log, LinkedHashMap::new, Collectors.toList()));
+        var steps = new ArrayList<Step>();
+        byProcess.forEach((process, events) -> {
+            var name = nameIn(old, process).orElse(ByteString.EMPTY);
+            var done = endedInJournal(process);
+            var hasOtherKeys = hasOtherKeys(process, name);
+            var byKey = new LinkedHashMap<String, Step>();
+            for (var event : events)
+                for (var call : stepsIn(event)) {
+                    var key = StoredCalls.keyOf(process, name, call);
+                    byKey.put(
+                            key,
+                            new Step(
+                                    StoredCalls.originAt(event).event().orElseThrow(),
+                                    call.getName(),
+                                    key,
+                                    StoredCalls.resultOf(call).orElse(null),
+                                    done.contains(key) ? Status.REPEATED : Status.LOST,
+                                    hasOtherKeys));
+                }
+            steps.addAll(byKey.values());
+        });
+        return steps;
+    }
+
+    /** Returns the keys of the steps that have ended in the current store. */
+    private Set<String> endedInJournal(String process) {
+        var name = nameIn(current, process).orElse(ByteString.EMPTY);
+        return read(current, process, 0, StoreRetries.get(() -> current.head(process))).stream()
+                .flatMap(event -> stepsIn(event).stream())
+                .filter(Calls::hasOutcome)
+                .map(call -> StoredCalls.keyOf(process, name, call))
+                .collect(Collectors.toSet());
+    }
+
+    /** A process that has begun in the earlier form gets a name when it is started again. */
+    private boolean hasOtherKeys(String process, ByteString name) {
+        return nameIn(current, process).map(now -> !now.equals(name)).orElse(name.isEmpty());
+    }
+
+    private static Optional<ByteString> nameIn(EventStore store, String process) {
+        return at(store, process, 1)
+                .map(first -> StoredCalls.eventIn(first).getStarted().getRun().getDigest());
+    }
+
+    private static List<ProcessCall> stepsIn(Logs.Entry event) {
+        return StoredCalls.eventIn(event).getRecorded().getCallsList().stream()
+                .filter(call -> call.getKind() == ProcessCall.Kind.STEP)
+                .toList();
+    }
+
     /** Returns whether the current store has had this event since before the fork. */
     public boolean isKept(Origin.Event event) {
         return event(current, event).isPresent();
@@ -139,23 +200,25 @@ public final class LostSteps {
         return steps;
     }
 
-    /** The key of a step is made of the id of its process, so its repetition may follow from any event. An attempt that has failed counts as begun. */
-    private static List<Step> ofProcess(
+    /** In the earlier form, the key of a step is made of the id of its process, so its repetition may follow from any event. An attempt that has failed counts as begun. */
+    private List<Step> ofProcess(
             Origin.Event cause, Map<String, Optional<StepResult>> results, List<Logs.Entry> since) {
         var done = resultsIn(since);
+        var inJournal = endedInJournal(cause.entity());
         var steps = new ArrayList<Step>();
         results.forEach((step, attempt) -> {
             var name = step.substring(NAMED.length());
             var isRepeated = done.getOrDefault(step, Optional.empty())
-                    .flatMap(StoredCalls::resultOf)
-                    .isPresent();
+                            .flatMap(StoredCalls::resultOf)
+                            .isPresent()
+                    || inJournal.contains(StoredCalls.keyOf(cause.entity(), name));
             steps.add(new Step(
                     cause,
                     name,
                     StoredCalls.keyOf(cause.entity(), name),
                     attempt.flatMap(StoredCalls::resultOf).orElse(null),
                     isRepeated ? Status.REPEATED : Status.LOST,
-                    false));
+                    hasOtherKeys(cause.entity(), ByteString.EMPTY)));
         });
         return steps;
     }

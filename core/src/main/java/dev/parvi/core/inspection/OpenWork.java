@@ -2,7 +2,6 @@ package dev.parvi.core.inspection;
 
 import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.core.copy.WorkerPool;
-import dev.parvi.core.delivery.CommandSender;
 import dev.parvi.core.delivery.Consequence;
 import dev.parvi.core.delivery.PastStates;
 import dev.parvi.core.inspection.Verification.Finding;
@@ -13,19 +12,29 @@ import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.positions.Workers;
+import dev.parvi.core.process.StoredCalls;
+import dev.parvi.core.process.TurnRunner;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ConsumerPosition;
+import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessState;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -37,6 +46,7 @@ public final class OpenWork {
     private final Map<String, Entity<?, ?>> entities = new HashMap<>();
     private final UnaryOperator<EventConsumer<?>> creator;
     private final Consumer<Finding> onFinding;
+    private final Set<String> advice = new ConcurrentSkipListSet<>();
 
     /** @param creator returns the instance of a consumer whose code can run. It is only called if that is necessary */
     public OpenWork(
@@ -50,7 +60,12 @@ public final class OpenWork {
         this.onFinding = onFinding;
     }
 
-    /** Replays the events that the consumer has begun and not finished, and if it is a process, also those that wait. */
+    /** Returns what the replayed functions should change, although they are not held. */
+    public Set<String> advice() {
+        return advice;
+    }
+
+    /** Replays the events that the consumer has begun and not finished. For a process, it also rehearses the cancellation of each open one. */
     public void replay(EventConsumer<?> consumer) {
         try (var threads = new WorkerPool("parvi-rehearsal")) {
             for (var workers = new ArrayDeque<>(Workers.quarters()); !workers.isEmpty(); ) {
@@ -59,7 +74,7 @@ public final class OpenWork {
                 if (Positions.isDivided(position)) workers.addAll(Workers.partsOf(worker));
                 else if (position.isPresent()) replay(consumer, worker, position.get(), threads);
             }
-            if (consumer instanceof DurableProcess) replayWaiting(consumer, threads);
+            if (consumer instanceof DurableProcess) rehearse(consumer, threads);
         }
     }
 
@@ -68,12 +83,12 @@ public final class OpenWork {
                 position.getHeldList(),
                 held -> StoreRetries.get(
                                 () -> LogPages.first(store, held.getEntity(), held.getRevision(), held.getRevision()))
-                        .ifPresent(event -> deliver(consumer, event, held.getAttempts() > 0 ? held.getFailure() : "")));
+                        .ifPresent(event -> deliver(consumer, event, held)));
         var cursor = position.getCursor();
         for (var isLast = !position.getStopped().isEmpty(); !isLast; ) {
             var from = cursor;
             var page = StoreRetries.get(() -> store.feed(worker, consumer.type().name(), from, PAGE));
-            threads.forEach(page.events(), event -> deliver(consumer, event, ""));
+            threads.forEach(page.events(), event -> deliver(consumer, event, HeldEntity.getDefaultInstance()));
             cursor = page.next();
             isLast = page.isLast();
         }
@@ -82,18 +97,21 @@ public final class OpenWork {
     /**
      * A consumer's own exception may come from the surroundings of this command, so only a difference counts. A process is repeatable.
      *
-     * @param failure why the release in use holds the event, or an empty string
+     * @param held how the release in use holds the event, if it does
      */
-    private void deliver(EventConsumer<?> consumer, Logs.Entry event, String failure) {
+    private void deliver(EventConsumer<?> consumer, Logs.Entry event, HeldEntity held) {
         var isProcess = consumer instanceof DurableProcess;
-        if (Withheld.isDifference(failure)
+        var stored = StoredCalls.eventIn(event);
+        if (isProcess && (ProcessEvents.beginsTurn(stored) || !stored.hasStarted() && !stored.hasResumed())) return;
+        if (Withheld.reasonOf(held) == HoldReason.CODE_DIFFERS
                 || !isProcess
                         && StoreRetries.get(() -> Consequence.of(store, consumer.name(), event))
                                 .isEmpty()) return;
         try {
-            new DryDelivery(store, entities)
+            hostFor(consumer)
                     .deliver(creator.apply(consumer), event)
-                    .filter(thrown -> Withheld.isDifference(thrown.toString()) || isProcess && failure.isEmpty())
+                    .filter(thrown -> Withheld.reasonOf(thrown) == HoldReason.CODE_DIFFERS
+                            || isProcess && held.getAttempts() == 0)
                     .ifPresent(thrown -> report(consumer, event, thrown));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -101,7 +119,7 @@ public final class OpenWork {
         }
     }
 
-    private void replayWaiting(EventConsumer<?> process, WorkerPool threads) {
+    private void rehearse(EventConsumer<?> process, WorkerPool threads) {
         var cursor = "";
         do {
             var from = cursor;
@@ -113,22 +131,31 @@ public final class OpenWork {
                             .filter(last -> last.has(ProcessEvent.getDefaultInstance())
                                     && !last.payload(ProcessEvent.getDefaultInstance())
                                             .hasEnded())
-                            .ifPresent(last -> replayWaiting(process, last)));
+                            .ifPresent(last -> rehearse(process, last)));
             cursor = page.next();
         } while (!cursor.isEmpty());
     }
 
-    private void replayWaiting(EventConsumer<?> process, Logs.Entry last) {
-        var host = new DryDelivery(store, entities);
-        var context = new CommandSender(host, process, last, new PastStates(host), Map.of()).context();
-        var state = context.state(ProcessState.class);
-        if (!state.hasWait()) return;
-        var function = (DurableProcess<?, ?>) creator.apply(process);
+    /** A process that is held for the same reason already is no finding about the new release. */
+    private void rehearse(EventConsumer<?> process, Logs.Entry last) {
+        var host = hostFor(process);
+        var state = (ProcessState) new PastStates(host).after(last);
+        if (state.getStatus() != ProcessInfo.Status.RUNNING || !state.hasWait() && !state.getJournaled()) return;
         try {
-            function.rehearse(state, context);
-        } catch (Exception | LinkageError | AssertionError thrown) {
-            report(process, last, thrown);
+            TurnRunner.rehearse(host, (DurableProcess<?, ?>) creator.apply(process), last, state)
+                    .join();
+        } catch (CompletionException failed) {
+            var cause = Failures.cause(failed);
+            if (!state.hasHold() || state.getHold().getReason() != Withheld.reasonOf(cause))
+                report(process, last, cause);
         }
+    }
+
+    private DryDelivery hostFor(EventConsumer<?> consumer) {
+        return new DryDelivery(
+                store,
+                entities,
+                sentence -> advice.add("In the process " + consumer.type().name() + ", " + sentence + "."));
     }
 
     private synchronized void report(EventConsumer<?> consumer, Logs.Entry event, Throwable reason) {

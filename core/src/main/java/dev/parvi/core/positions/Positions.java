@@ -5,6 +5,7 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.ConsumerPosition.Stage;
 import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ImportMark;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +124,7 @@ public final class Positions {
 
     private static HeldEntity resolved(HeldEntity held, Resolution resolution) {
         // A repeated request finds no failure.
-        var hasThrown = held.getAttempts() > 0 && !Withheld.isDifference(held.getFailure());
+        var hasThrown = held.getAttempts() > 0 && Withheld.reasonOf(held) != HoldReason.CODE_DIFFERS;
         var asksAgain = held.getAsksAgain() || resolution == Resolution.FORCE && hasThrown;
         return HeldEntity.newBuilder()
                 .setEntity(held.getEntity())

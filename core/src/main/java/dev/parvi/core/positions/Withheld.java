@@ -1,42 +1,59 @@
 package dev.parvi.core.positions;
 
-/** Parvi holds an event on purpose, although no code has failed. An operator can force it. */
+import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.protobuf.HoldReason;
+import java.util.Map;
+
+/** Parvi holds an event or a process on purpose. */
 public final class Withheld extends RuntimeException {
-    private static final String DIFFERS = "the delivery differs";
-    private static final String UNSTORABLE = "a result cannot be stored";
-    private static final String LACKS = "earlier events were removed";
+    /** The positions of earlier releases have the reason only as the start of the failure. */
+    private static final Map<HoldReason, String> STARTS = Map.of(
+            HoldReason.CODE_DIFFERS,
+            "the delivery differs",
+            HoldReason.UNSTORABLE_RESULT,
+            "a result cannot be stored",
+            HoldReason.LACKING_EVENTS,
+            "earlier events were removed");
+
+    private final HoldReason reason;
 
     public Withheld(String sentence) {
+        this(HoldReason.HOLD_REASON_UNSPECIFIED, sentence);
+    }
+
+    public Withheld(HoldReason reason, String sentence) {
         super(sentence, null, false, false);
+        this.reason = reason;
+    }
+
+    private static Withheld of(HoldReason reason, String rest) {
+        return new Withheld(reason, STARTS.get(reason) + rest);
     }
 
     public static Withheld differing(String how) {
-        return new Withheld(DIFFERS + " from an earlier one: " + how);
+        return of(HoldReason.CODE_DIFFERS, " from an earlier one: " + how);
     }
 
     /** Another attempt would repeat the effect of the step, and fail again. */
     public static Withheld unstorable(String step, String why) {
-        return new Withheld(UNSTORABLE + ": " + step + " has run, but " + why);
-    }
-
-    /** Returns whether only an operator may start the next attempt. */
-    public static boolean isUnstorable(String failure) {
-        return failure.startsWith(UNSTORABLE);
+        return of(HoldReason.UNSTORABLE_RESULT, ": " + step + " has run, but " + why);
     }
 
     public static Withheld lackingEvents() {
-        return new Withheld(
-                LACKS + ": override startedFromState, with an empty body if the consumer does not need them");
+        return of(
+                HoldReason.LACKING_EVENTS,
+                ": override startedFromState, with an empty body if the consumer does not need them");
     }
 
-    /** Returns whether an event is held because its consumer cannot take the state in place of earlier ones. */
-    public static boolean isLackingEvents(String failure) {
-        return failure.startsWith(LACKS);
+    public static HoldReason reasonOf(Throwable failure) {
+        return failure instanceof Withheld withheld ? withheld.reason : HoldReason.CODE_FAILED;
     }
 
-    /** Returns whether the failure of a held event is a difference. A position may have only the start of a failure. */
-    public static boolean isDifference(String failure) {
-        return failure.startsWith(DIFFERS);
+    public static HoldReason reasonOf(HeldEntity held) {
+        if (held.getReason() == HoldReason.HOLD_REASON_UNSPECIFIED)
+            for (var start : STARTS.entrySet())
+                if (held.getFailure().startsWith(start.getValue())) return start.getKey();
+        return held.getReason();
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.Retry;
 import dev.parvi.protobuf.HeldEntity;
+import dev.parvi.protobuf.HoldReason;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -38,6 +39,8 @@ final class Lane {
 
     private int attempts;
     private String failure = "";
+    private HoldReason reason = HoldReason.HOLD_REASON_UNSPECIFIED;
+    private boolean isHastened;
     private boolean isForced;
     private boolean asksAgain;
 
@@ -67,6 +70,7 @@ final class Lane {
         last = stored.getLastRevision() == 0 ? UNKNOWN : stored.getLastRevision();
         attempts = stored.getAttempts();
         failure = stored.getFailure();
+        reason = Withheld.reasonOf(stored);
         isForced = stored.getForced();
         asksAgain = stored.getAsksAgain();
         if (stored.getRetryMillis() != Positions.AT_ONCE) state = new Failed(stored.getRetryMillis());
@@ -79,6 +83,7 @@ final class Lane {
                 .setLastRevision(last == UNKNOWN ? 0 : last)
                 .setAttempts(attempts)
                 .setFailure(failure)
+                .setReason(reason)
                 .setForced(isForced)
                 .setAsksAgain(asksAgain)
                 .setRetryMillis(state instanceof Failed failed ? failed.retryMillis : Positions.AT_ONCE)
@@ -95,10 +100,17 @@ final class Lane {
 
     void enter(State other) {
         state = other;
+        if (other instanceof Ready) isHastened = false;
+    }
+
+    /** Lets the next attempt follow a failure without a pause. */
+    void hasten() {
+        isHastened = true;
     }
 
     /** Returns whether it is time for the next attempt. One that a wrong clock has planned is made now. */
     boolean isDue(Tick now) {
+        if (isHastened && state instanceof Failed) return true;
         if (!(state instanceof Failed failed) || failed.retryMillis == 0) return false;
         return failed.retryMillis <= now.millis() || failed.retryMillis > now.millis() + PAUSE_MAX.toMillis();
     }
@@ -170,6 +182,7 @@ final class Lane {
         next = revision;
         attempts = 0;
         failure = "";
+        reason = HoldReason.HOLD_REASON_UNSPECIFIED;
         isForced = false;
         asksAgain = false;
     }
@@ -178,9 +191,10 @@ final class Lane {
         events.clear();
         attempts++;
         failure = Positions.failureOf(cause);
+        reason = Withheld.reasonOf(cause);
         var pause =
                 cause instanceof NextAttempt step ? step.pause() : RetryPolicy.pause(attempts, PAUSE_MIN, PAUSE_MAX);
-        var isRetried = attempts < ATTEMPTS_MAX || cause instanceof NextAttempt || Withheld.isLackingEvents(failure);
-        state = new Failed(isRetried && !Withheld.isUnstorable(failure) ? now.millis() + pause.toMillis() : 0);
+        var isRetried = attempts < ATTEMPTS_MAX || cause instanceof NextAttempt || reason == HoldReason.LACKING_EVENTS;
+        state = new Failed(isRetried && reason != HoldReason.UNSTORABLE_RESULT ? now.millis() + pause.toMillis() : 0);
     }
 }

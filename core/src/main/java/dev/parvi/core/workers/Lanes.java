@@ -7,10 +7,13 @@ import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.process.ProcessWorker;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.BoundedMaps;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.RefusedCommand;
@@ -43,6 +46,7 @@ final class Lanes {
     private final Consumer<List<Schedule.Change>> onTimers;
     private final IntSupplier deliveriesMax;
     private final PastStates states;
+    private final boolean isOfProcess;
     private final Map<String, Lane> all = new LinkedHashMap<>();
     private final Queue<Lane> ready = new ArrayDeque<>();
     private final Queue<Lane> retried = new ArrayDeque<>();
@@ -78,6 +82,9 @@ final class Lanes {
             Tick now) {
         this.host = host;
         this.consumer = consumer;
+        this.isOfProcess =
+                ProcessWorker.isNameOf(consumer.name(), consumer.type().name())
+                        && consumer.type().isProcess();
         this.deliveriesMax = deliveriesMax;
         this.outdated = outdated;
         this.onTimers = onTimers;
@@ -117,6 +124,7 @@ final class Lanes {
         active.forEach(Lane::forget);
         var firstDamaged = new HashMap<String, Long>();
         for (var event : page.damaged()) if (isNew(event)) firstDamaged.merge(event.log(), event.revision(), Math::min);
+        if (isOfProcess) page.events().forEach(this::onLaterEvent);
         for (var event : page.events())
             if (isNew(event))
                 lane(event.log(), Math.min(event.revision(), firstDamaged.getOrDefault(event.log(), Long.MAX_VALUE)))
@@ -125,6 +133,17 @@ final class Lanes {
             if (isNew(event)) lane(event.log(), event.revision()).extendTo(event.revision());
         page.events().forEach(ahead::onFed);
         page.damaged().forEach(ahead::onFed);
+    }
+
+    /** A later event of a process may end the turn that its lane watches, or the hold, as a cancellation does. */
+    private void onLaterEvent(Logs.Entry entry) {
+        var lane = all.get(entry.log());
+        if (lane == null) return;
+        var event = StoredCalls.eventIn(entry);
+        if (event.hasRecorded() && !ProcessEvents.isUrgentForWorker(event)) return;
+        if (lane.state() instanceof Lane.Delivering running) running.delivery().onLaterEvent();
+        if (event.hasCancelRequested() || event.getRecorded().hasIntervention() || ProcessEvents.endsTurn(event))
+            lane.hasten();
     }
 
     /** Takes events that the feed does not contain yet. They are the next ones of one entity, which has no lane. */
@@ -348,6 +367,9 @@ final class Lanes {
     /** Gives up all lanes. The deliveries that are running become outdated. */
     void abandon() {
         for (var lane : active)
-            if (lane.state() instanceof Lane.Delivering running) outdated.put(lane.entity(), running.delivery());
+            if (lane.state() instanceof Lane.Delivering running) {
+                outdated.put(lane.entity(), running.delivery());
+                running.delivery().onOutdated();
+            }
     }
 }

@@ -10,6 +10,7 @@ import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.Failures;
@@ -75,7 +76,7 @@ public final class Worker implements WorkerLoop {
 
     /** @param number one of the {@link dev.parvi.core.positions.Workers} */
     public Worker(EventConsumer<?> consumer, int number, WorkerHost host) {
-        this.consumer = consumer;
+        this.consumer = ProcessWorker.of(consumer);
         this.number = number;
         this.host = host;
     }

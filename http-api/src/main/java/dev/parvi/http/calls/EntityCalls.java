@@ -1,6 +1,7 @@
 package dev.parvi.http.calls;
 
 import com.google.protobuf.Message;
+import dev.parvi.core.process.ReplyWait;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
@@ -22,7 +23,6 @@ import dev.parvi.http.responses.BodyReader;
 import dev.parvi.http.responses.PendingAnswer;
 import dev.parvi.http.routes.Target;
 import dev.parvi.http.streams.EntityHistory;
-import dev.parvi.process.ReplyWait;
 import dev.parvi.traces.RequestSpan;
 import java.time.Instant;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.core.schema.StoredConsumers;
@@ -295,7 +296,8 @@ public final class ConsumerAdmin {
                 .setEntity(held.getEntity())
                 .setRevision(shownRevision)
                 .setAttempts(held.getAttempts())
-                .setFailure(held.getFailure());
+                .setFailure(held.getFailure())
+                .setReason(Withheld.reasonOf(held));
         if (held.getRetryMillis() > 0) view.setNextAttempt(Timestamps.fromMillis(held.getRetryMillis()));
         return view.build();
     }

@@ -14,6 +14,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.protobuf.WorkerHint;
+import dev.parvi.sharding.ShardedEntities;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
@@ -26,6 +27,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
@@ -51,7 +54,7 @@ public final class Consumers {
     private static final Set<MemberStatus> SERVING = Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
 
     private final Cluster cluster;
-    private final WorkerThread.Shared shared;
+    private final NodeHost.Shared shared;
     private final List<WorkerKind> kinds;
     private final Map<String, WorkerThread> running = new ConcurrentHashMap<>();
 
@@ -63,11 +66,12 @@ public final class Consumers {
 
     private final Map<String, Divisions> divisions = new HashMap<>();
     private final Hints hints;
+    private final NodeTurns turns;
     private final StoreActivity activity;
     private final PeriodicTask assigning;
     private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
-    private Consumers(ActorSystem system, WorkerThread.Shared shared, List<WorkerKind> kinds) {
+    private Consumers(ActorSystem system, NodeHost.Shared shared, List<WorkerKind> kinds) {
         this.kinds = kinds;
         this.cluster = Cluster.get(system);
         this.shared = shared;
@@ -75,9 +79,10 @@ public final class Consumers {
         shared.consumers().forEach(each -> types.put(each.name(), each.type().name()));
         this.hints = new Hints(
                 system, types, shared.store()::sliceOf, !shared.store().isFeedPrompt(), this::onHint);
+        this.turns = new NodeTurns(shared, hints);
         this.activity = new StoreActivity(
                 EventStoreExtension.of(system).plainStore()::changeMark,
-                WorkerThread::now,
+                NodeHost::now,
                 () -> running.values().forEach(WorkerThread::wake));
         this.assigning = PeriodicTask.every(ASSIGNED_EVERY, "consumer-assignment", this::assign);
     }
@@ -141,12 +146,24 @@ public final class Consumers {
         var byType = new HashMap<String, Entity<?, ?>>();
         entities.forEach(entity -> byType.put(entity.type().name(), entity));
         var threads = Executors.newCachedThreadPool(Daemons.numbered("parvi-consumer"));
+        var alarms = new ScheduledThreadPoolExecutor(
+                1, Daemons.named("parvi-process-alarms"), new ThreadPoolExecutor.DiscardPolicy());
+        alarms.setRemoveOnCancelPolicy(true);
         var journal = EventStoreExtension.of(system);
         var store = new StoreAdapter(journal.plainStore());
         return new Consumers(
                 system,
-                new WorkerThread.Shared(
-                        store, journal.snapshots(), client, byType, consumers, idBytesMax, threads, new StepThreads()),
+                new NodeHost.Shared(
+                        store,
+                        journal.snapshots(),
+                        client,
+                        byType,
+                        consumers,
+                        idBytesMax,
+                        threads,
+                        new StepThreads(),
+                        alarms,
+                        Cluster.get(system)),
                 Stream.concat(
                                 consumers.stream().map(WorkerKind::of),
                                 purged.stream().map(WorkerKind::purging))
@@ -155,7 +172,11 @@ public final class Consumers {
 
     /** Tells the workers of an entity of this node, wherever they run, that it has stored an event. Thread-safe and quick. */
     public void onStored(String type, String entity, long revision) {
-        hints.onStored(type, entity, revision);
+        if (!turns.sendsHintsFor(type)) hints.onStored(type, entity, revision);
+    }
+
+    public ShardedEntities.Turns turns() {
+        return turns;
     }
 
     private void onHint(WorkerHint hint) {
@@ -237,10 +258,13 @@ public final class Consumers {
         hints.close();
         running.values().forEach(WorkerThread::stop);
         running.clear();
-        return ended.copy().orTimeout(END_MAX.toMillis(), TimeUnit.MILLISECONDS).handle((done, late) -> {
-            shared.threads().shutdownNow();
-            shared.steps().stop();
-            return done;
-        });
+        return CompletableFuture.allOf(ended, turns.stop())
+                .orTimeout(END_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((done, late) -> {
+                    shared.threads().shutdownNow();
+                    shared.steps().stop();
+                    shared.alarms().shutdownNow();
+                    return done;
+                });
     }
 }

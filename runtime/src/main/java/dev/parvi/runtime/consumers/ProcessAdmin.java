@@ -1,18 +1,17 @@
 package dev.parvi.runtime.consumers;
 
-import com.google.protobuf.Empty;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.process.HoldAdvice;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
-import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.process.DurableProcess;
-import dev.parvi.process.ProcessEntity;
+import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.HeldView;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessState;
@@ -31,7 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Lists and cancels processes for operators, without access rules. All methods block, and throw the failures of entities and lists. */
+/** Lists, retries and ends processes for operators, without access rules. All methods block, and throw the failures of entities and lists. */
 public final class ProcessAdmin {
     private static final int PAGE = 100;
     private static final Duration COMMAND_MAX = Duration.ofSeconds(5);
@@ -70,34 +69,31 @@ public final class ProcessAdmin {
         return view.build();
     }
 
-    /** Returns one process with the calls of the turns that it has ended. */
+    /** Returns one process with its timeline. */
     public ProcessView one(String type, String id) {
         var info = require(ask(type, id, ProcessService.GET));
         var view = view(new EntityName(type, id).text(), info, held(type));
         var state = (ProcessState)
                 replayer.at(process(type).entity(), id, StateReplayer.NOW).state();
-        view.addLinesBuilder().setTime(state.getStartedAt()).setText("the start");
-        for (var call : state.getCallsList())
-            view.addLinesBuilder()
-                    .setTime(Timestamps.fromMillis(call.getTimeMillis()))
-                    .setText(ProcessEntity.describe(call));
-        return view.build();
+        return view.addAllLines(StoredCalls.timelineOf(state)).build();
     }
 
-    /** Returns the failures by entity. */
-    private Map<String, String> held(String type) {
+    private Map<String, HeldView> held(String type) {
         return consumers.view(process(type).name()).stream()
                 .flatMap(view -> view.getConsumers(0).getHeldList().stream())
                 .filter(each -> each.getAttempts() > 0)
-                .collect(Collectors.toMap(HeldView::getEntity, HeldView::getFailure, (one, same) -> one));
+                .collect(Collectors.toMap(HeldView::getEntity, each -> each, (one, same) -> one));
     }
 
-    private static ProcessView.Builder view(String entity, CommandOutcome outcome, Map<String, String> held) {
+    private static ProcessView.Builder view(String entity, CommandOutcome outcome, Map<String, HeldView> held) {
         var view = ProcessView.newBuilder().setEntity(entity).setHeld(held.containsKey(entity));
         if (outcome instanceof CommandOutcome.Completed completed && completed.reply() instanceof ProcessInfo info)
             view.setStartedAt(info.getStartedAt()).setDetail(detail(info));
         else view.setDetail("does not answer: " + ((Throwable) outcome).getMessage());
-        return view.getHeld() ? view.setDetail("is held: " + held.get(entity)) : view;
+        var hold = held.get(entity);
+        return hold == null
+                ? view
+                : view.setDetail("is held: " + hold.getFailure()).setAdvice(HoldAdvice.of(hold.getReason(), entity));
     }
 
     private static String detail(ProcessInfo info) {
@@ -124,10 +120,27 @@ public final class ProcessAdmin {
                 .map(time -> Instant.ofEpochMilli(Timestamps.toMillis(time)));
     }
 
-    /** A held process sees its cancellation at its next attempt, so that follows at once. */
     public void cancel(String type, String id) {
         require(ask(type, id, ProcessService.CANCEL));
-        consumers.resolve(process(type).name(), new EntityName(type, id).text(), 0, Positions.Resolution.RETRY);
+        resolve(type, id, Positions.Resolution.RETRY);
+    }
+
+    /** Ends the wait, or the function or compensation that is held. */
+    public void abandon(String type, String id) {
+        require(ask(type, id, ".Abandon"));
+        resolve(type, id, Positions.Resolution.RETRY);
+    }
+
+    /** Lets the next attempt of a held process repeat what only an operator may repeat, such as a compensation that has failed. */
+    public void allowRetry(String process) {
+        var name = EntityName.parse(process);
+        // An owner of an earlier release rejects it, and has no such holds.
+        if (byType.containsKey(name.type())) Failures.await(ask(name.type(), name.id(), ".Retry"));
+    }
+
+    /** Returns whether the process was held. */
+    public boolean resolve(String type, String id, Positions.Resolution resolution) {
+        return consumers.resolve(process(type).name(), new EntityName(type, id).text(), 0, resolution);
     }
 
     private ListQuery oldestFirst(String type, ProcessInfo.Status status) {
@@ -141,18 +154,10 @@ public final class ProcessAdmin {
     }
 
     private CompletableFuture<CommandOutcome> ask(String type, String id, String rpc) {
-        EntityType<?, ?> of = process(type).type();
-        return client.ask(new EntityCommand(
-                of,
-                id,
-                Objects.requireNonNull(of.method(rpc)),
-                Empty.getDefaultInstance(),
-                "",
-                true,
-                EntityCommand.ANY_REVISION,
-                Instant.now().plus(COMMAND_MAX),
-                "",
-                ""));
+        var of = process(type).type();
+        var command =
+                Calls.own(of, id, rpc, Objects.requireNonNull(of.method(rpc)).request());
+        return client.ask(command.withKey("", true).withDeadline(Instant.now().plus(COMMAND_MAX)));
     }
 
     private static CommandOutcome.Completed require(CompletableFuture<CommandOutcome> asked) {

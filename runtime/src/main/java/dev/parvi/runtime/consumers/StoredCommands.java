@@ -2,8 +2,10 @@ package dev.parvi.runtime.consumers;
 
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.ShownRevision;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import java.util.ArrayDeque;
@@ -54,7 +56,21 @@ record StoredCommands(Logs logs) {
         var events = new ArrayDeque<>(List.of(event));
         for (var more = true; more && events.size() < EVENTS_MAX; ) more = extendForward(events);
         for (var more = true; more && events.size() < EVENTS_MAX; ) more = extendBack(events);
-        return new Command(List.copyOf(events), originOf(events.getLast().event()));
+        return new Command(
+                List.copyOf(events),
+                event.event().getMethod().equals(".Record")
+                        ? turnOf(events.getFirst())
+                        : originOf(events.getLast().event()));
+    }
+
+    /** A process writes its journal without keys, so the cause is found by its place. */
+    private Origin turnOf(Logs.Entry record) {
+        var to = record.revision() - 1;
+        return logs.read(record.log(), Math.max(1, to - 2 * EVENTS_MAX), to, 2 * EVENTS_MAX + 1).join().stream()
+                .filter(entry -> ProcessEvents.beginsTurn(StoredCalls.eventIn(entry)))
+                .reduce((earlier, later) -> later)
+                .map(StoredCalls::originAt)
+                .orElse(Origin.CLIENT);
     }
 
     /** Returns whether more events of the command may follow. */

@@ -8,12 +8,15 @@ import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.HandledMarks;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.process.ProcessWorker;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.Timeline;
@@ -142,7 +145,13 @@ public final class Timelines {
             var origin = Origin.ofEvent(consumer, event.shownRevision(), event.log());
             var worker = new PositionLog(
                     store, consumer, positions.workerOf(consumer, event.log()).join());
-            var consequences = Consequence.of(store, consumer, event).join();
+            var isTurn = ProcessEvents.beginsTurn(StoredCalls.eventIn(event))
+                    && ProcessWorker.isNameOf(
+                            consumer, EntityName.parse(event.log()).type());
+            var consequences = (isTurn
+                            ? StoredCalls.consequencesOf(store, origin, event, ENTRIES_MAX)
+                            : Consequence.of(store, consumer, event))
+                    .join();
             var timers = consequences.stream().anyMatch(Consequence.Scheduled.class::isInstance)
                     ? store.schedule().of(worker.name(), event.log()).join()
                     : List.<Schedule.Timer>of();
@@ -150,6 +159,8 @@ public final class Timelines {
                 if (isCut(count >= ENTRIES_MAX)) return;
                 var entry = causedBy(origin);
                 if (consequence instanceof Consequence.Step step) add(describe(step, entry), event);
+                else if (consequence instanceof Consequence.Stored end)
+                    commands.at(event.log(), end.revision()).ifPresent(this::add);
                 else if (consequence instanceof Consequence.Sent sent)
                     addOutcome(entry.setKind(Kind.UNANSWERED).setEntity(sent.receiver()), sent.key(), event);
                 else if (consequence instanceof Consequence.Scheduled later) add(later, entry, event, timers);

@@ -1,38 +1,21 @@
 package dev.parvi.runtime.consumers;
 
 import dev.parvi.core.delivery.Tick;
-import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.delivery.WorkerLoop;
-import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.workers.Worker;
-import dev.parvi.entity.Entity;
-import dev.parvi.entity.EntityClient;
-import dev.parvi.entity.EventConsumer;
-import dev.parvi.persistence.EntitySnapshots;
-import dev.parvi.persistence.SnapshotLog.SnapshotRange;
-import dev.parvi.protobuf.SnapshotRecord;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** Runs one worker with the clocks of this node, until it is stopped. */
-final class WorkerThread implements WorkerHost, Runnable {
-    /** All workers have the same uptime, so that they poll at the same moments. */
-    private static final long ORIGIN_NANOS = System.nanoTime();
+final class WorkerThread extends NodeHost implements Runnable {
 
-    private final Shared shared;
-    private final WorkerKind kind;
     private final int number;
     private final Divisions divisions;
     private final IntSupplier deliveriesMax;
@@ -40,31 +23,11 @@ final class WorkerThread implements WorkerHost, Runnable {
     private final StoreActivity activity;
     private final AtomicBoolean isHinted = new AtomicBoolean();
     private final Map<String, Long> hinted = new ConcurrentHashMap<>();
-    private final WorkerLog observer;
+
     private final WorkerLoop worker;
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile boolean isStopped;
     private volatile boolean hasEnded;
-
-    /**
-     * What the workers of a node share.
-     *
-     * @param entities by the name of their type
-     * @param threads there must always be a free one, because the code of consumers may wait for callbacks
-     */
-    record Shared(
-            DeliveryStore store,
-            EntitySnapshots snapshots,
-            EntityClient client,
-            Map<String, Entity<?, ?>> entities,
-            List<EventConsumer<?>> consumers,
-            int idBytesMax,
-            ExecutorService threads,
-            StepThreads steps) {}
-
-    static Tick now() {
-        return new Tick(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ORIGIN_NANOS));
-    }
 
     WorkerThread(
             Shared shared,
@@ -74,14 +37,15 @@ final class WorkerThread implements WorkerHost, Runnable {
             IntSupplier deliveriesMax,
             BooleanSupplier getsAllHints,
             StoreActivity activity) {
+        super(shared, kind.type(), new WorkerLog(kind.name(), PositionLog.slicesOf(number)));
         this.activity = activity;
         this.getsAllHints = getsAllHints;
-        this.shared = shared;
+
         this.number = number;
         this.divisions = divisions;
-        this.kind = kind;
+
         this.deliveriesMax = deliveriesMax;
-        this.observer = new WorkerLog(kind.name(), PositionLog.slicesOf(number));
+
         this.worker = kind.start().apply(number, this);
     }
 
@@ -99,7 +63,7 @@ final class WorkerThread implements WorkerHost, Runnable {
 
     @Override
     public void run() {
-        try (observer) {
+        try (var log = (WorkerLog) observer()) {
             while (true) {
                 if (isStopped) worker.stop();
                 var now = now();
@@ -135,39 +99,6 @@ final class WorkerThread implements WorkerHost, Runnable {
     }
 
     @Override
-    public DeliveryStore store() {
-        return shared.store;
-    }
-
-    @Override
-    public EntityClient client() {
-        return shared.client;
-    }
-
-    @Override
-    public @Nullable Entity<?, ?> entity(String type) {
-        return shared.entities.get(type);
-    }
-
-    @Override
-    public CompletableFuture<Optional<SnapshotRecord>> snapshot(String entity, long revisionMax) {
-        var range = new SnapshotRange(0, revisionMax, SnapshotRange.ALL.timeMin(), SnapshotRange.ALL.timeMax());
-        return shared.snapshots
-                .load(entity, range)
-                .thenApply(found -> found.map(loaded -> loaded.envelope().getSnapshot()));
-    }
-
-    @Override
-    public List<String> consumers() {
-        return Consumers.namesOf(kind.type(), shared.consumers);
-    }
-
-    @Override
-    public int idBytesMax() {
-        return shared.idBytesMax;
-    }
-
-    @Override
     public int deliveriesMax() {
         return deliveriesMax.getAsInt();
     }
@@ -184,7 +115,7 @@ final class WorkerThread implements WorkerHost, Runnable {
 
     @Override
     public boolean carriesSteps() {
-        return shared.store.appendsTogether();
+        return store().appendsTogether();
     }
 
     @Override
@@ -198,24 +129,7 @@ final class WorkerThread implements WorkerHost, Runnable {
     }
 
     @Override
-    public Runnable run(Runnable code) {
-        if (shared.threads.isShutdown()) return () -> {};
-        var running = shared.threads.submit(code);
-        return () -> running.cancel(true);
-    }
-
-    @Override
-    public Runnable runIsolated(Runnable code) {
-        return shared.steps.run(code);
-    }
-
-    @Override
     public void wake() {
         wakeUps.release();
-    }
-
-    @Override
-    public Observer observer() {
-        return observer;
     }
 }

@@ -3,12 +3,15 @@ package dev.parvi.runtime.management;
 import dev.parvi.core.positions.Positions.Resolution;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
+import dev.parvi.runtime.consumers.ProcessAdmin;
 
 /** The routes of the management port for consumers. Any node can answer them, because the positions are in the store. */
 public final class ConsumerRoutes {
     private final ConsumerAdmin consumers;
+    private final ProcessAdmin processes;
 
-    public ConsumerRoutes(ConsumerAdmin consumers) {
+    public ConsumerRoutes(ConsumerAdmin consumers, ProcessAdmin processes) {
+        this.processes = processes;
         this.consumers = consumers;
     }
 
@@ -40,7 +43,9 @@ public final class ConsumerRoutes {
         if (!consumers.names().contains(consumer)) return unknown(consumer);
         if (resolution == Resolution.SKIP && Purger.isName(consumer)) return unskippable();
         if (resolution == Resolution.SKIP && consumers.isProcess(consumer)) return endless();
-        return consumers.resolve(consumer, entity, revision, resolution)
+        var isHeld = consumers.resolve(consumer, entity, revision, resolution);
+        if (isHeld && consumers.isProcess(consumer)) processes.allowRetry(entity);
+        return isHeld
                 ? Answer.json(200, json -> json.writeStringField("entity", entity))
                 : Answer.problem(
                         404,
@@ -65,7 +70,7 @@ public final class ConsumerRoutes {
         return Answer.problem(
                 400,
                 "process-not-skipped",
-                "A process whose event is skipped would never end. Correct its code, force it, or cancel it with parvi processes.");
+                "A process whose event is skipped would never end. Correct its code, or end it with parvi processes TYPE/ID --abandon.");
     }
 
     private static Answer unskippable() {

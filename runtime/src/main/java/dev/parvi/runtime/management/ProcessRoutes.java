@@ -1,17 +1,20 @@
 package dev.parvi.runtime.management;
 
+import dev.parvi.core.positions.Positions;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.ProcessInfo.Status;
 import dev.parvi.protobuf.ProcessesView;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.consumers.ProcessAdmin;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The routes of the management port that list and cancel processes. */
+/** The routes of the management port that list, retry and end processes. */
 public final class ProcessRoutes {
     private static final long AGE_SECONDS_MAX = 1_000_000_000;
 
@@ -33,7 +36,22 @@ public final class ProcessRoutes {
                         request -> ofType(
                                 request.entityType(),
                                 () -> ExplainRoutes.json(processes.one(request.entityType(), idOf(request)))))
-                .onSlow("POST", "/cancel/**", request -> ofType(request.entityType(), () -> cancel(request)));
+                .onSlow(
+                        "POST",
+                        "/cancel/**",
+                        request -> ofType(request.entityType(), () -> act(request, processes::cancel)))
+                .onSlow(
+                        "POST",
+                        "/abandon/**",
+                        request -> ofType(request.entityType(), () -> act(request, processes::abandon)))
+                .onSlow(
+                        "POST",
+                        "/retry/**",
+                        request -> ofType(request.entityType(), () -> resolve(request, Positions.Resolution.RETRY)))
+                .onSlow(
+                        "POST",
+                        "/force/**",
+                        request -> ofType(request.entityType(), () -> resolve(request, Positions.Resolution.FORCE)));
     }
 
     private Answer list(Request request) {
@@ -56,8 +74,16 @@ public final class ProcessRoutes {
         return request.entityId();
     }
 
-    private Answer cancel(Request request) {
-        processes.cancel(request.entityType(), idOf(request));
+    private Answer resolve(Request request, Positions.Resolution resolution) {
+        return act(request, (type, id) -> {
+            if (!processes.resolve(type, id, resolution))
+                throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the process is not held");
+            processes.allowRetry(new EntityName(type, id).text());
+        });
+    }
+
+    private static Answer act(Request request, BiConsumer<String, String> action) {
+        action.accept(request.entityType(), idOf(request));
         return Answer.json(200, json -> json.writeStringField("id", request.entityId()));
     }
 

@@ -4,13 +4,15 @@ import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
-import dev.parvi.core.positions.Withheld;
+import dev.parvi.core.process.HoldAdvice;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.CommandView;
 import dev.parvi.protobuf.CommandView.Stage;
 import dev.parvi.protobuf.ExplanationOrBuilder;
 import dev.parvi.protobuf.Finding;
+import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.LiveView;
 import dev.parvi.protobuf.LiveView.Phase;
 import dev.parvi.protobuf.NodeView;
@@ -197,7 +199,7 @@ final class Diagnosis {
                     "consumer-failed",
                     "The consumer " + consumer + " fails to handle " + event + ": "
                             + pending.getHeld().getFailure() + ".",
-                    advice(consumer, pending.getHeld().getFailure()));
+                    advice(consumer, pending.getHeld().getReason()));
         else if (pending.hasWaitingSince() && isLate(pending.getWaitingSince()))
             find(
                     "consumer-behind",
@@ -206,12 +208,13 @@ final class Diagnosis {
                             + ", and look for its name in the logs.");
     }
 
-    private String advice(String consumer, String failure) {
+    private String advice(String consumer, HoldReason reason) {
         var command = "parvi consumers " + consumer;
         if (Purger.isName(consumer))
             return "Its data stays until that consumer has continued. To purge it now, and never deliver what is left: "
                     + command + " --force " + name() + ".";
-        if (Withheld.isDifference(failure))
+        if (ProcessWorker.isNameOf(consumer, EntityName.parse(name()).type())) return HoldAdvice.of(reason, name());
+        if (reason == HoldReason.CODE_DIFFERS)
             return "The later events wait. Restore the earlier code, or send the new commands in addition to the earlier ones: "
                     + command + " --force " + name() + ". Or send nothing more with --skip.";
         return "The later events wait. Correct the cause, then repeat it: " + command + " --retry " + name()

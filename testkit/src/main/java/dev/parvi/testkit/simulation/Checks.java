@@ -6,6 +6,8 @@ import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Positions;
+import dev.parvi.core.process.ProcessWorker;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
 import dev.parvi.entity.EntityCommand;
@@ -31,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the guarantees that hold for every application, while a run goes on and at its end. */
@@ -131,6 +134,11 @@ final class Checks {
         var event = origin.event().orElse(null);
         var parts = DERIVED_KEY.matcher(outcome.getIdempotencyKey());
         if (event == null || !parts.matches() || !parts.group(1).equals(origin.name())) return;
+        if (disk.history(event.entity()).stream()
+                .map(entry -> StoredCalls.eventIn(entry).getRecorded())
+                .flatMap(record -> Stream.concat(record.getCallsList().stream(), record.getVisitsList().stream()))
+                .anyMatch(call -> call.getNumber() > 0
+                        && StoredCalls.commandKey(origin, call).equals(outcome.getIdempotencyKey()))) return;
         var step = PlannedStep.newBuilder()
                 .setReceiver(receiver)
                 .setName(parts.group(2))
@@ -308,7 +316,9 @@ final class Checks {
                     entity, disk.history(entity).stream().map(Logs.Entry::event).toList());
             // A consumer that a release has dropped may have left its process unfinished.
             for (var consumer : gone)
-                if (!disk.history(DataKind.STEPS.logOf(consumer.name(), entity)).isEmpty()) all.add(entity);
+                if (ProcessWorker.isNameOf(consumer.name(), Disk.typeOf(entity))
+                        || !disk.history(DataKind.STEPS.logOf(consumer.name(), entity))
+                                .isEmpty()) all.add(entity);
         }
         return new SimulatedRun(events, all, disk::contains);
     }

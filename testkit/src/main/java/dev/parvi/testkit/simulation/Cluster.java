@@ -291,6 +291,10 @@ final class Cluster {
         return Workers.quarterOf(feed.sliceOf(entity));
     }
 
+    boolean runsConsumers() {
+        return runsConsumers;
+    }
+
     long generation() {
         return generation;
     }

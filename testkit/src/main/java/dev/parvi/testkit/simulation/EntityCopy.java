@@ -1,10 +1,13 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.process.ProcessEntity;
+import dev.parvi.protobuf.ProcessState;
 import java.time.Instant;
 
 /** An entity on a simulated node. It reports to the checks, and answers only while the node is known to own it. */
@@ -13,7 +16,11 @@ final class EntityCopy extends MemoryEntity {
     private final Cluster cluster;
 
     private EntityCopy(SimulatedNode node, Cluster cluster, EntityCommand first) {
-        super(cluster.application().entity(first.type().name()), first.id(), cluster.limits(), node.entityStore());
+        super(
+                ProcessEntity.ownedBy(cluster.application().entity(first.type().name()), node),
+                first.id(),
+                cluster.limits(),
+                node.entityStore());
         this.node = node;
         this.cluster = cluster;
         pipeline.useGeneration(cluster.generation());
@@ -43,6 +50,11 @@ final class EntityCopy extends MemoryEntity {
             when(Purger.isUnused(node.entityStore(), entity(), revision), (isUnused, failure) -> {
                 if (Boolean.TRUE.equals(isUnused)) when(logs().erase(entity(), revision - 1), (done, unremoved) -> {});
             });
+    }
+
+    @Override
+    void onAppended(Logs.Entry last) {
+        if (pipeline.state() instanceof ProcessState process) node.onStored(last, process);
     }
 
     @Override

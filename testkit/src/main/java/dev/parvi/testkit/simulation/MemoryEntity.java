@@ -59,6 +59,8 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
 
     void onRecovered() {}
 
+    void onAppended(Logs.Entry last) {}
+
     /** @param isNew false for the last event of the recovery */
     void onStored(long revision, boolean isNew) {}
 
@@ -115,6 +117,7 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
             }
             appends.remove();
             stored += events.size();
+            onAppended(new Logs.Entry(entity, stored, events.get(events.size() - 1)));
             onStored(stored, true);
             if (!appends.isEmpty()) appendNext();
             sequencer.onStored(stored);

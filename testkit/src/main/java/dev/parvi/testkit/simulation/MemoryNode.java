@@ -74,7 +74,7 @@ public final class MemoryNode implements EntityClient {
         this.clock = clock;
         this.onEvent = onEvent;
         served.forEach(entity -> entities.put(entity.type().name(), entity));
-        this.workers = new MemoryWorkers(store, new OwnClient(), entities);
+        this.workers = new MemoryWorkers(store, new OwnClient(), entities, this::now);
     }
 
     /** Adds a consumer for all later events. */

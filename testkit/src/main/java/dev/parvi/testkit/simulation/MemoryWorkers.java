@@ -12,6 +12,7 @@ import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
+import dev.parvi.core.process.TurnHost;
 import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.core.workers.Worker;
@@ -24,12 +25,16 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.HeldEntity;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
@@ -40,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the workers of consumers on the thread of a test. Their uptime passes as fast as they wait. While a consumer's code runs, each of its requests
  * advances its worker at once, so the code may block.
  */
-final class MemoryWorkers implements WorkerHost, WorkerHost.Observer {
+final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
     /** A worker has stored its position after this time without events. */
     private static final long REST_MILLIS = 250;
 
@@ -53,6 +58,8 @@ final class MemoryWorkers implements WorkerHost, WorkerHost.Observer {
     private final Semaphore wakeUps = new Semaphore(0);
     private @Nullable Running current;
     private volatile @Nullable Thread owner;
+    private final InstantSource clock;
+    private final Set<String> advice = new HashSet<>();
     private boolean isAdvancing;
     private long uptime;
 
@@ -66,7 +73,8 @@ final class MemoryWorkers implements WorkerHost, WorkerHost.Observer {
 
     private record Running(EventConsumer<?> consumer, int quarter, Worker worker, String log) {}
 
-    MemoryWorkers(DeliveryStore store, EntityClient client, Map<String, Entity<?, ?>> entities) {
+    MemoryWorkers(DeliveryStore store, EntityClient client, Map<String, Entity<?, ?>> entities, InstantSource clock) {
+        this.clock = clock;
         this.store = store;
         this.client = client;
         this.entities = entities;
@@ -137,6 +145,7 @@ final class MemoryWorkers implements WorkerHost, WorkerHost.Observer {
                     .join();
             if (isRetried) continue;
             pass(running, 4 * REST_MILLIS);
+            if (thrown == null && running.consumer.type().isProcess()) thrown = failed;
             if (thrown == null) return new CompletionException(failed);
             return thrown instanceof RuntimeException || thrown instanceof Error
                     ? thrown
@@ -254,6 +263,28 @@ final class MemoryWorkers implements WorkerHost, WorkerHost.Observer {
     @Override
     public int idBytesMax() {
         return EntityIds.BYTES_MAX;
+    }
+
+    @Override
+    public Tick tick() {
+        return new Tick(clock.millis(), uptime);
+    }
+
+    /** Tests apply no time limits, and their commands need no second attempt. */
+    @Override
+    public Runnable after(Duration pause, Runnable task) {
+        return () -> {};
+    }
+
+    @Override
+    public boolean isStrict() {
+        return true;
+    }
+
+    @Override
+    public void onAdvice(String sentence) {
+        if (advice.add(sentence))
+            System.getLogger("dev.parvi.testkit").log(System.Logger.Level.WARNING, "In a process, " + sentence);
     }
 
     /** Code that is not repeatable fails at its next replay. */

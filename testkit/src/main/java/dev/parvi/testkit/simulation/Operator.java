@@ -1,10 +1,11 @@
 package dev.parvi.testkit.simulation;
 
 import dev.parvi.core.positions.Positions;
-import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.positions.Workers;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.entity.util.Futures;
+import dev.parvi.protobuf.HoldReason;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -108,9 +109,9 @@ final class Operator {
             }
             for (var held : position.getHeldList()) {
                 var event = new Delivered(consumer, held.getEntity(), held.getRevision());
-                if (Withheld.isDifference(held.getFailure())) resolve(event, held.getFailure());
+                if (held.getReason() == HoldReason.CODE_DIFFERS) resolve(event, held.getFailure());
                 // Whether the consumer needs them, the invariants show.
-                if (Withheld.isLackingEvents(held.getFailure())) resolve(event, Positions.Resolution.FORCE);
+                if (held.getReason() == HoldReason.LACKING_EVENTS) resolve(event, Positions.Resolution.FORCE);
                 unfinished = event + " is held: " + held.getFailure();
             }
             if (unfinished == null
@@ -124,7 +125,9 @@ final class Operator {
 
     private void resolve(Delivered event, String failure) {
         if (!cluster.mayDiffer()) loop.fail(event + " is held although the code has not changed: " + failure);
-        var resolution = loop.chance(75) ? Positions.Resolution.FORCE : Positions.Resolution.SKIP;
+        var resolution = loop.chance(75) || ProcessWorker.isNameOf(event.consumer(), Disk.typeOf(event.entity()))
+                ? Positions.Resolution.FORCE
+                : Positions.Resolution.SKIP;
         loop.trace(() -> "the operator resolves " + event + " with " + resolution);
         cluster.checks().onResolved(event, resolution);
         resolve(event, resolution);

@@ -1,16 +1,22 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.core.ownership.Quorums;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.process.OwnedTurns;
 import dev.parvi.entity.EventConsumer;
+import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.ProcessOwner;
+import dev.parvi.protobuf.ProcessState;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One process, with its clock, its release and its copies of entities. */
-final class SimulatedNode {
+final class SimulatedNode implements ProcessOwner {
     private final String name;
     private final long id;
     private final EventLoop loop;
@@ -19,6 +25,7 @@ final class SimulatedNode {
     private final DeliveryStore store;
     private final DeliveryStore entityStore;
     private final Map<String, EntityCopy> entities = new LinkedHashMap<>();
+    private final Map<String, OwnedTurns> turns = new HashMap<>();
     private @Nullable Member member;
     private Ownership ownership = Ownership.ALWAYS;
     private long pausedUntil;
@@ -59,6 +66,29 @@ final class SimulatedNode {
         var command = pending.command();
         entities.computeIfAbsent(command.entity(), first -> EntityCopy.recover(this, cluster, command))
                 .receive(pending);
+    }
+
+    /** Runs the turn that an event of this node's process begins. */
+    void onStored(Logs.Entry event, ProcessState state) {
+        var type = Disk.typeOf(event.log());
+        for (var consumer : consumers)
+            if (consumer instanceof DurableProcess<?, ?> process
+                    && process.type().name().equals(type)
+                    && cluster.runsConsumers())
+                turns.computeIfAbsent(
+                                type,
+                                first -> new OwnedTurns(new SimulatedHost(this, cluster, type), process, left -> {}))
+                        .onStored(event, state);
+    }
+
+    @Override
+    public boolean isRunning(String process, ProcessState state) {
+        return turns.values().stream().anyMatch(each -> each.isRunning(process, state));
+    }
+
+    @Override
+    public boolean writesJournal() {
+        return loop.now() >= cluster.application().surroundings().journalFromMillis;
     }
 
     void onStopped(EntityCopy copy) {

@@ -24,6 +24,7 @@ public final class Surroundings {
 
     final Map<String, Retention> shortened = new HashMap<>();
     int recoveryPercent = 25;
+    long journalFromMillis;
     boolean forcesPurges;
     boolean hasRoster = true;
     boolean namesEvents = true;
@@ -61,6 +62,12 @@ public final class Surroundings {
     /** Runs nodes of a release whose keys for other systems contain the revision, and so the generation. */
     public void dropEventNames() {
         namesEvents = false;
+    }
+
+    /** Keeps processes in the earlier form for this time, as while a node of an earlier release runs. A restore would give them other keys. */
+    public void delayJournal(Duration time) {
+        journalFromMillis = time.toMillis();
+        recoveryPercent = 0;
     }
 
     /** Decorates the store of entities, and that of workers, removals and the operator. */

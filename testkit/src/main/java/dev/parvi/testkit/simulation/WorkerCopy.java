@@ -1,25 +1,16 @@
 package dev.parvi.testkit.simulation;
 
 import dev.parvi.core.delivery.Activity;
-import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.core.delivery.Tick;
-import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.delivery.WorkerLoop;
-import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.core.workers.Worker;
-import dev.parvi.entity.CommandOutcome;
-import dev.parvi.entity.Entity;
-import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
-import dev.parvi.entity.ListQuery;
 import dev.parvi.protobuf.HeldEntity;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,20 +19,17 @@ import org.jspecify.annotations.Nullable;
  * <p>An idle worker polls ten times a second, which would be most of a run. It is therefore called the later the longer it has been idle, as on a
  * busy node, until {@link #alert} announces work.
  */
-final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
+final class WorkerCopy extends SimulatedHost {
     private static final int IDLE_FACTOR = 4;
     private static final int IDLE_MILLIS_MAX = 60_000;
 
-    private final SimulatedNode node;
-    private final Cluster cluster;
-    private final EventLoop loop;
     private final String name;
-    private final String type;
+
     private final int number;
     private final int deliveriesMax;
     private final int hintsPercent;
     private final WorkerLoop worker;
-    private long activeAt;
+
     private boolean isWoken;
 
     /** The time of the call that is planned; calls that were planned for other times do nothing. */
@@ -49,11 +37,9 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
 
     /** @param consumer null for the purger of the type */
     WorkerCopy(SimulatedNode node, Cluster cluster, String type, @Nullable EventConsumer<?> consumer, int number) {
-        this.node = node;
-        this.cluster = cluster;
-        this.loop = cluster.loop();
+        super(node, cluster, type);
         this.name = consumer == null ? Purger.nameOf(type) : consumer.name();
-        this.type = type;
+
         this.number = number;
         this.deliveriesMax = loop.oneOf(2, 16);
         this.hintsPercent = loop.oneOf(0, 50, 100);
@@ -132,68 +118,8 @@ final class WorkerCopy implements WorkerHost, WorkerHost.Observer {
     }
 
     @Override
-    public Runnable run(Runnable code) {
-        activeAt = loop.now();
-        if (node.hasCrashed()) cluster.threads().run(code);
-        else node.after(loop.below(3), () -> cluster.threads().run(code));
-        return () -> {};
-    }
-
-    @Override
-    public EntityClient client() {
-        return new EntityClient() {
-            @Override
-            public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
-                activeAt = loop.now();
-                return cluster.send(node, command);
-            }
-
-            @Override
-            public CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
-                return new StoreConnection(node, cluster).list(request);
-            }
-        };
-    }
-
-    @Override
-    public DeliveryStore store() {
-        return node.store();
-    }
-
-    @Override
-    public @Nullable Entity<?, ?> entity(String type) {
-        return cluster.application().entities().get(type);
-    }
-
-    @Override
-    public List<String> consumers() {
-        return Cluster.namesOf(type, node.consumers());
-    }
-
-    @Override
-    public boolean carriesSteps() {
-        return store().appendsTogether();
-    }
-
-    @Override
-    public int idBytesMax() {
-        return EntityIds.BYTES_MAX;
-    }
-
-    /** Short processes have several turns too. */
-    @Override
-    public int callsPerTurn() {
-        return 3;
-    }
-
-    @Override
     public int deliveriesMax() {
         return deliveriesMax;
-    }
-
-    @Override
-    public Observer observer() {
-        return this;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.parvi.testkit.simulation;
 
 import com.google.protobuf.Message;
 import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
@@ -12,15 +13,17 @@ import dev.parvi.protobuf.Tombstone;
 /** Passes everything that a consumer gets through one method. */
 abstract class WrappedConsumer<E extends Message> extends EventConsumer<E> {
     private final EventConsumer<E> consumer;
+    private final EventConsumer<?> receiver;
     private final String name;
 
     WrappedConsumer(EventConsumer<E> consumer, String name) {
         this.consumer = consumer;
+        this.receiver = ProcessWorker.of(consumer);
         this.name = name;
     }
 
     void handle(Message event, DeliveryContext context) throws Exception {
-        context.deliverTo(consumer, event);
+        context.deliverTo(receiver, event);
     }
 
     @Override

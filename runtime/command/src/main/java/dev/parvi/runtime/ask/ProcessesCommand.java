@@ -12,16 +12,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code parvi processes} command: lists processes by status and age, and cancels them. */
+/** The {@code parvi processes} command: lists processes by status and age, and retries or ends them. */
 @Command(
         name = "processes",
-        description = "Lists processes, the oldest first, with what they wait for, and cancels them.",
+        description = "Lists processes, the oldest first, with what they wait for, and retries or ends them.",
         sortOptions = false,
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -32,6 +33,7 @@ import picocli.CommandLine.Parameters;
             "  parvi processes wire --status rejected",
             "  parvi processes wire/w1",
             "  parvi processes wire/w1 --cancel",
+            "  parvi processes wire --held --retry",
             "  parvi processes wire --held --older-than 2h --cancel"
         })
 public final class ProcessesCommand implements Callable<Integer> {
@@ -55,8 +57,8 @@ public final class ProcessesCommand implements Callable<Integer> {
     @Option(names = "--held", description = "Only those that are held.")
     private boolean held;
 
-    @Option(names = "--cancel", description = "Cancel them, which runs their compensations.")
-    private boolean cancels;
+    @CommandLine.ArgGroup
+    private @Nullable Action action;
 
     @Mixin
     private ManagementClient node = new ManagementClient();
@@ -71,8 +73,10 @@ public final class ProcessesCommand implements Callable<Integer> {
     public Integer call() throws InvalidProtocolBufferException {
         var isOne = only.contains("/");
 
-        if (cancels && !isOne && (only.isEmpty() || !held && olderThan.isEmpty()))
-            throw StartFailure.usage("--cancel needs TYPE/ID, or a type with --held or --older-than.");
+        if (action != null && !isOne && (only.isEmpty() || !held && olderThan.isEmpty()))
+            throw StartFailure.usage("--" + action.name() + " needs TYPE/ID, or a type with --held or --older-than.");
+        if (action != null && action.abandons && !isOne)
+            throw StartFailure.usage("--abandon leaves something out, so it needs TYPE/ID.");
         var query = "?status=" + ManagementClient.segment(status)
                 + (olderThan.isEmpty() ? "" : "&age=" + age().toSeconds());
         var url = node.url();
@@ -86,7 +90,7 @@ public final class ProcessesCommand implements Callable<Integer> {
                         "/processes/" + ManagementClient.segment(type) + query + "&cursor="
                                 + ManagementClient.segment(cursor));
                 for (var process : page.getProcessesList())
-                    if (!held || process.getHeld()) show(cancels ? cancelled(url, process) : process);
+                    if (!held || process.getHeld()) show(action == null ? process : changed(url, process, action));
                 cursor = page.getNext();
             } while (!cursor.isEmpty());
         }
@@ -95,7 +99,7 @@ public final class ProcessesCommand implements Callable<Integer> {
     }
 
     private int showOne(String url) throws InvalidProtocolBufferException {
-        var refusal = cancels ? cancel(url, only) : "";
+        var refusal = action == null ? "" : send(url, only, action);
         if (!refusal.isEmpty()) throw StartFailure.usage(refusal);
         var process = ProcessView.newBuilder();
         ManagementClient.read(node.ask(url, "/process" + ManagementClient.entityPath(only)), process);
@@ -109,6 +113,9 @@ public final class ProcessesCommand implements Callable<Integer> {
                                 TextFormats.instant(line.getTime()),
                                 line.getText().replaceAll("\\p{Cntrl}+", " "));
         show(process.build());
+        if (!json && action == null && process.getHeld())
+            spec.commandLine().getOut().println(process.getAdvice());
+        spec.commandLine().getOut().flush();
         return StartFailure.Exit.OK.code();
     }
 
@@ -126,17 +133,17 @@ public final class ProcessesCommand implements Callable<Integer> {
         return page.build();
     }
 
-    private ProcessView cancelled(String url, ProcessView process) {
-        var refusal = cancel(url, process.getEntity());
+    private ProcessView changed(String url, ProcessView process, Action wanted) {
+        var refusal = send(url, process.getEntity(), wanted);
         return process.toBuilder()
-                .setDetail(refusal.isEmpty() ? "is being cancelled" : refusal)
+                .setDetail(refusal.isEmpty() ? wanted.cancels ? "is being cancelled" : "is tried again" : refusal)
                 .build();
     }
 
     /** Returns why the process has rejected it, or an empty string. */
-    private String cancel(String url, String process) {
+    private String send(String url, String process, Action wanted) {
         return ManagementClient.textOf(
-                node.post(url, "/cancel" + ManagementClient.entityPath(process), "", "rejected"), "detail");
+                node.post(url, "/" + wanted.name() + ManagementClient.entityPath(process), "", "rejected"), "detail");
     }
 
     private void show(ProcessView process) throws InvalidProtocolBufferException {
@@ -151,5 +158,27 @@ public final class ProcessesCommand implements Callable<Integer> {
                     process.hasStartedAt() ? TextFormats.age(process.getStartedAt(), Instant.now()) : "",
                     process.getDetail().replaceAll("\\p{Cntrl}+", " "));
         out.flush();
+    }
+
+    /** What is done with the processes. */
+    static final class Action {
+        @Option(names = "--cancel", description = "Cancel them, which runs their compensations.")
+        private boolean cancels;
+
+        @Option(names = "--retry", description = "Try held ones again now, also a compensation that has failed.")
+        private boolean retries;
+
+        @Option(names = "--force", description = "Accept code that differs from their journals.")
+        private boolean forces;
+
+        @Option(
+                names = "--abandon",
+                description =
+                        "Give up the call, wait or compensation at which one stands, and run the remaining compensations.")
+        private boolean abandons;
+
+        String name() {
+            return cancels ? "cancel" : retries ? "retry" : forces ? "force" : "abandon";
+        }
     }
 }

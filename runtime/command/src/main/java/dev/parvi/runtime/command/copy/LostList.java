@@ -68,7 +68,9 @@ final class LostList implements LostCommands.Listener {
                         .computeIfAbsent(Event.of(cause), first -> new ArrayList<>())
                         .add(command);
             });
-        for (var step : search.find(prefix, this)) {
+        var found = new ArrayList<>(search.find(prefix, this));
+        found.addAll(search.inJournals(inOrderOfEntities()));
+        for (var step : found) {
             causes.putIfAbsent(Event.of(step.cause()), step.cause());
             steps.computeIfAbsent(Event.of(step.cause()), first -> new ArrayList<>())
                     .add(step);

@@ -138,6 +138,7 @@ public final class VerifyCommand extends TransferCommand {
         var code = loaded.get(0);
         var open = new OpenWork(store, code.entities(), code::created, finding -> print(finding, progress));
         consumers(fitting).forEach(open::replay);
+        open.advice().forEach(sentence -> err().println("Warning: " + sentence));
         return report(totals, "problem", rehearsal.outdatedSnapshots(), progress);
     }
 

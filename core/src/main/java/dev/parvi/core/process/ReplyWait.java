@@ -1,4 +1,4 @@
-package dev.parvi.process;
+package dev.parvi.core.process;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
@@ -10,6 +10,7 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.StillRunning;
 import dev.parvi.entity.util.Futures;
+import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.schema.ProcessService;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.parvi.process;
+package dev.parvi.process.journal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -9,6 +9,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.StoredShape;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessRejection;
 import dev.parvi.protobuf.ProcessWait;
@@ -18,15 +19,15 @@ import java.time.Instant;
 import java.util.Objects;
 
 /** Converts between the stored calls of a process and commands and their outcomes. */
-final class Calls {
+public final class Calls {
     private Calls() {}
 
-    static EntityType.Method run(EntityType<?, ?> type) {
+    public static EntityType.Method run(EntityType<?, ?> type) {
         return Objects.requireNonNull(type.method(ProcessService.RUN));
     }
 
-    /** Returns a command that only consumers of processes send, or the query {@code Get}. The delivery gives it a key and deadlines. */
-    static EntityCommand own(EntityType<?, ?> type, String id, String method, Message request) {
+    /** Returns a command of Parvi for a process, without a key and a deadline. */
+    public static EntityCommand own(EntityType<?, ?> type, String id, String method, Message request) {
         return new EntityCommand(
                 type,
                 id,
@@ -41,50 +42,72 @@ final class Calls {
     }
 
     /** Returns the reply, and throws any other outcome. */
-    static Message require(CommandOutcome outcome) {
+    public static Message require(CommandOutcome outcome) {
         if (outcome instanceof RuntimeException failure) throw failure;
         return ((CommandOutcome.Completed) outcome).reply();
     }
 
-    static ProcessCall.Builder of(ProcessCall.Kind kind, String name) {
+    public static ProcessCall.Builder of(ProcessCall.Kind kind, String name) {
         return ProcessCall.newBuilder().setKind(kind).setName(name);
     }
 
-    static String nameOf(String rpc, String entity) {
+    public static String nameOf(String rpc, String entity) {
         return rpc + " of " + entity;
     }
 
-    static ProcessCall.Builder rejected(ProcessCall.Builder call, Rejection rejection) {
+    public static ProcessCall.Builder rejected(ProcessCall.Builder call, Rejection rejection) {
         return call.setRejection(ProcessRejection.newBuilder()
                 .setCode(rejection.code().name())
                 .setMessage(rejection.message())
                 .setField(rejection.field()));
     }
 
-    static boolean hasOutcome(ProcessCall call) {
+    public static boolean hasOutcome(ProcessCall call) {
         return call.getOutcomeCase() != ProcessCall.OutcomeCase.OUTCOME_NOT_SET;
     }
 
     /** Gives a wait the outcome of a signal, or that of a process, whose data can always be erased. */
-    static ProcessCall.Builder endedBy(ProcessCall.Builder wait, ProcessCall arrived) {
+    public static ProcessCall.Builder endedBy(ProcessCall.Builder wait, ProcessCall arrived) {
         if (arrived.hasRejection()) wait.setRejection(arrived.getRejection());
-        else wait.setValue(arrived.getValue());
+        else wait.setValue(arrived.getValue()).setShape(arrived.getShape());
         return wait.setErasable(wait.getKind() == ProcessCall.Kind.PROCESS
                 && (arrived.hasRejection() || !arrived.getValue().isEmpty()));
     }
 
-    static Rejection rejection(ProcessRejection stored) {
+    public static Rejection rejection(ProcessRejection stored) {
         return Rejection.ofField(Rejection.Code.valueOf(stored.getCode()), stored.getField(), stored.getMessage());
     }
 
-    /** The revision is not recorded, because no generated client shows it. */
-    static CommandOutcome outcome(ProcessCall call, Message reply) {
-        return call.hasRejection()
-                ? rejection(call.getRejection())
-                : new CommandOutcome.Completed(0, parse(reply, call.getValue()), false);
+    public static ProcessCall.Builder answered(ProcessCall.Builder call, Message value) {
+        return call.setValue(value.toByteString()).setShape(StoredShape.of(value));
     }
 
-    static <M extends Message> M parse(M prototype, ByteString bytes) {
+    /** Returns whether the call has begun, and needs a further attempt. A wait is in the journal only when it has ended. */
+    public static boolean isOpen(ProcessCall call) {
+        return !hasOutcome(call) && !call.getCancelled() && !isTimed(call);
+    }
+
+    public static boolean isTimed(ProcessCall call) {
+        return call.getKind() == ProcessCall.Kind.SLEEP || call.getKind() == ProcessCall.Kind.SIGNAL;
+    }
+
+    /** Returns what remains of a call after the end of its process: what was done and when, but no data. */
+    public static ProcessCall withoutData(ProcessCall call) {
+        var rest = call.toBuilder()
+                .clearDigest()
+                .clearOutcome()
+                .clearErasable()
+                .clearShape()
+                .clearChosenKey()
+                .clearCaptured()
+                .clearFanOut();
+        if (call.hasValue()) rest.setValue(ByteString.EMPTY);
+        if (call.hasRejection())
+            rest.getRejectionBuilder().setCode(call.getRejection().getCode());
+        return rest.build();
+    }
+
+    public static <M extends Message> M parse(M prototype, ByteString bytes) {
         try {
             return MessageBytes.parse(prototype, bytes);
         } catch (InvalidProtocolBufferException unfit) {
@@ -96,7 +119,7 @@ final class Calls {
     }
 
     /** Returns the call as the end of a sentence. */
-    static String describe(ProcessCall call) {
+    public static String describe(ProcessCall call) {
         return switch (call.getKind()) {
             case COMMAND -> "the call " + call.getName();
             case LIST -> "a list of " + call.getName();
@@ -111,7 +134,7 @@ final class Calls {
     }
 
     /** A time outside of the range of a timestamp is as good as its end. */
-    static Timestamp timestamp(Instant time) {
+    public static Timestamp timestamp(Instant time) {
         var seconds = Math.max(0, Math.min(time.getEpochSecond(), 253_402_300_000L));
         return Timestamp.newBuilder()
                 .setSeconds(seconds)
@@ -120,7 +143,7 @@ final class Calls {
     }
 
     /** The entity adds the time to its clock. */
-    static ProcessWait.Builder lasting(Duration time) {
+    public static ProcessWait.Builder lasting(Duration time) {
         var end = timestamp(
                 time.isNegative()
                         ? Instant.EPOCH
@@ -131,7 +154,7 @@ final class Calls {
         return wait;
     }
 
-    static Instant instant(Timestamp time) {
+    public static Instant instant(Timestamp time) {
         return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
     }
 }

@@ -1,0 +1,383 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.MessageBytes;
+import dev.parvi.entity.util.StoredShape;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.HoldReason;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessCall.Kind;
+import dev.parvi.protobuf.ProcessFailure;
+import dev.parvi.protobuf.ProcessIntervention;
+import dev.parvi.protobuf.ProcessRecord;
+import dev.parvi.protobuf.ProcessState;
+import dev.parvi.protobuf.ProcessWait;
+import dev.parvi.protobuf.ProcessWrite;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the calls of a turn with the recorded ones. Decides for each whether it is replayed, takes effect, or stops the function. Not thread-safe. */
+final class CallJournal {
+    /** A record must fit into a message between nodes, and into an append. */
+    static final int VALUE_BYTES_MAX = 448 << 10;
+
+    private static final int CALLS_MAX = 10_000;
+    private static final int BYTES_MAX = 1 << 20;
+
+    /** Compensations have larger limits, because they must be able to undo all that the function has done. */
+    private static final int FOR_COMPENSATIONS = 3;
+
+    private final TurnRunner.Start start;
+    private final ProcessState state;
+    private final FunctionGuard guard;
+    private final TurnEffects effects;
+    private final CallList calls;
+    private CallList visits;
+    private boolean isVisiting;
+    private final Deque<Runnable> compensations = new ArrayDeque<>();
+    private final ProcessRecord.Builder unstored = ProcessRecord.newBuilder();
+    private final ProcessWrite.Builder next = ProcessWrite.newBuilder().setNextTurn(true);
+
+    /** The places of the calls from which a rejection or the failure of a step has come. */
+    private final Map<Throwable, List<Integer>> sources = new IdentityHashMap<>(2);
+
+    private int part;
+    private int commands;
+    private int passedCalls;
+    private int passedBytes;
+    private int addedCalls;
+    private int addedBytes;
+    private volatile long nowMillis;
+
+    /** The number of compensations before the current {@code all}, or -1 outside of it. */
+    private int beforeGroup = -1;
+
+    CallJournal(TurnRunner.Start start, FunctionGuard guard, TurnEffects effects) {
+        this.start = start;
+        this.state = start.state();
+        this.guard = guard;
+        this.effects = effects;
+        this.calls = new CallList(state.getCallsList());
+        this.visits = new CallList(state.getVisitsList());
+        this.commands = state.getCommands();
+        if (start.isForced() && state.getHold().getReason() == HoldReason.CODE_DIFFERS)
+            unstored.getInterventionBuilder()
+                    .setKind(ProcessIntervention.Kind.FORCED)
+                    .setPlace(state.getCallsCount())
+                    .setTimeMillis(start.host().tick().millis());
+    }
+
+    /** Returns a call of the current part, as it would be recorded. */
+    ProcessCall.Builder call(Kind kind, String name) {
+        var call = Calls.of(kind, name).setCompensates(part > 0);
+        if (!state.getJournaled()) return call;
+        return call.setPart(part)
+                .setOrdered(beforeGroup < 0)
+                .setCompensations(part > 0 ? 0 : beforeGroup < 0 ? compensations.size() : beforeGroup);
+    }
+
+    /** Returns the recorded call that the code repeats, which may be open, or null. Throws if the code differs. */
+    @Nullable
+    ProcessCall repeat(ProcessCall.Builder asked) {
+        var call = list().find(asked.build());
+        if (call == null) return null;
+        if (!start.wasForced() && state.getJournaled() && !list().isNext(call)) requireMet("");
+        var difference = differenceOf(call, asked);
+        if (!difference.isEmpty() && !start.isForced()) throw guard.differ(difference);
+        list().meet(call);
+        if (!difference.isEmpty())
+            call = list().set(call.toBuilder().setDigest(asked.getDigest()).setCompensations(asked.getCompensations()));
+        if (!Calls.isOpen(call)) pass(call);
+        return call;
+    }
+
+    private static String differenceOf(ProcessCall recorded, ProcessCall.Builder asked) {
+        if (!recorded.getDigest().isEmpty() && !recorded.getDigest().equals(asked.getDigest()))
+            return "the process waits for " + Calls.describe(recorded) + " with another time";
+        return recorded.getKind() != Kind.MARKER && asked.getCompensations() < recorded.getCompensations()
+                ? "the process has " + asked.getCompensations() + " compensations instead of "
+                        + recorded.getCompensations() + " at " + Calls.describe(recorded)
+                : "";
+    }
+
+    private void pass(ProcessCall call) {
+        if (call.getKind() == Kind.MARKER || isVisiting) return;
+        nowMillis = Math.max(nowMillis, call.getTimeMillis());
+        passedCalls++;
+        passedBytes += call.getName().length()
+                + call.getValue().size()
+                + call.getRejection().getSerializedSize();
+    }
+
+    /**
+     * Throws unless a new call may take effect. Nothing interrupts the wait for a process that was started. Forced code first gets to the recorded
+     * calls, unless it would have to wait for that, so that it registers their compensations.
+     */
+    void begin(ProcessCall.Builder call, boolean isWait) {
+        var isChild = call.getKind() == Kind.PROCESS;
+        if (!isChild && isClosed()) throw endPart();
+        requireMet(Calls.describe(call.build()));
+        if (!isChild && isCancelled() && (isWait || !calls.hasOutstanding())) throw endPart();
+        var factor = part > 0 ? FOR_COMPENSATIONS : 1;
+        if (!isChild && (passedCalls >= factor * CALLS_MAX || passedBytes >= factor * BYTES_MAX))
+            throw guard.hold(
+                    new Withheld(
+                            HoldReason.LIMIT_REACHED,
+                            "a process may have 10,000 calls, and 1 MiB with their replies; use forEach, or start further processes"));
+        if (effects.isRehearsal()) throw endPart();
+    }
+
+    /** Returns whether the process waits for a child that it has started. It does so even in an abandoned part, to pass the cancellation on. */
+    boolean mayAwaitChild() {
+        return !hasFailed() && !effects.isRehearsal();
+    }
+
+    /** Returns whether an open call gets a further attempt. */
+    boolean mayResume() {
+        return !isClosed() && !effects.isRehearsal();
+    }
+
+    /** Returns whether the function's next call is not made. A cancellation within a turn waits for the end of that turn. */
+    boolean isCancelled() {
+        return part == 0 && (state.getJournaled() ? state.getCancels() : state.getCancelRequested());
+    }
+
+    private boolean hasFailed() {
+        return part == 0 && state.hasFailure();
+    }
+
+    /** Returns whether the current part is only replayed. */
+    private boolean isClosed() {
+        return hasFailed() || isAbandoned();
+    }
+
+    boolean isAbandoned() {
+        return state.getInterventionsList().stream().anyMatch(each -> each.hasPart() && each.getPart() == part);
+    }
+
+    /** Returns whether earlier code may have passed the place at which the function is. */
+    boolean isReplaying() {
+        return calls.firstUnmet() != null || isClosed() || isCancelled();
+    }
+
+    /** @param what the call that the code makes in place of a recorded one, if any */
+    void requireMet(String what) {
+        var missing = list().firstUnmet();
+        if (missing == null || start.isForced()) return;
+        var recorded = Calls.describe(missing);
+        if (missing.getCompensates() && isCancelled() && !what.isEmpty()) return;
+        throw guard.differ(
+                recorded.equals(what)
+                        ? "the process has " + what + " with another "
+                                + (missing.getKind() == Kind.STEP ? "input" : "request")
+                        : what.isEmpty()
+                                ? "the process leaves out " + recorded
+                                : "the process has " + what + " instead of " + recorded);
+    }
+
+    /** Adds a call before its effect. */
+    ProcessCall open(ProcessCall.Builder call) {
+        return list().add(call.setTimeMillis(start.millis()));
+    }
+
+    /** Changes a call that stays open. */
+    ProcessCall update(ProcessCall.Builder call) {
+        return list().set(call);
+    }
+
+    /** Gives a command a key that no other call has had. */
+    ProcessCall.Builder numbered(ProcessCall.Builder call) {
+        return call.setRevision(start.event().shownRevision()).setNumber(++commands);
+    }
+
+    /** Records the outcome of an open call. */
+    ProcessCall close(ProcessCall.Builder ended) {
+        var call = list().set(ended);
+        pass(call);
+        if (!isVisiting) {
+            addedCalls++;
+            addedBytes += ended.clone().clearPlace().build().getSerializedSize();
+        }
+        return call;
+    }
+
+    /** Records a call that needs no record before its effect. */
+    ProcessCall add(ProcessCall.Builder ended) {
+        return close(open(ended).toBuilder());
+    }
+
+    /** Stores the changes so far. Returns the place of their last event. */
+    long store(ProcessRecord.Builder further) {
+        guard.requireRunning();
+        var write = ProcessWrite.newBuilder().setRecord(further);
+        return state.getJournaled() ? guard.guarded(() -> write(write)) : 0;
+    }
+
+    long write(ProcessWrite.Builder write) {
+        if (start.isForced() && write.getNextCase() != ProcessWrite.NextCase.NEXT_NOT_SET) calls.excuse(call -> true);
+        write.getRecordBuilder()
+                .mergeFrom(unstored.build())
+                .addAllCalls(calls.takeChanges())
+                .addAllVisits(visits.takeChanges());
+        unstored.clear();
+        return effects.write(write);
+    }
+
+    /** Stores the end of a turn that was stopped. */
+    void writePause() {
+        write(next);
+    }
+
+    /** Ends a long turn, so that a cancellation and the removal of old outcomes need not wait. */
+    void endIfFull() {
+        if (!isVisiting && guard.guarded(() -> effects.isFull(addedCalls, addedBytes)))
+            throw guard.stop(Stop.Kind.TURN, null);
+    }
+
+    /** Returns a wait that is over. Otherwise it ends the turn, and the entity records the call when it resumes the process. */
+    ProcessCall repeatOrAwait(ProcessCall.Builder call, ProcessWait.Builder wait) {
+        var over = repeat(call);
+        if (over != null) return over;
+        begin(call, true);
+        throw await(
+                wait.setCall(state.getJournaled() ? call.setPlace(calls.all().size()) : call));
+    }
+
+    Stop await(ProcessWait.Builder wait) {
+        next.setWait(wait);
+        return guard.stop(Stop.Kind.TURN, null);
+    }
+
+    Stop endPart() {
+        return guard.stop(Stop.Kind.PART, null);
+    }
+
+    /** Returns a recorded message, or holds the process if this release would misread it. */
+    <M extends Message> M read(M prototype, ProcessCall call) {
+        var fault = StoredShape.faultOf(call.getShape(), prototype.getDescriptorForType());
+        try {
+            if (fault.isEmpty()) return MessageBytes.parse(prototype, call.getValue());
+        } catch (InvalidProtocolBufferException unfit) {
+            fault = String.valueOf(unfit.getMessage());
+        }
+        throw guard.differ("it cannot read the message of " + Calls.describe(call) + ": " + fault);
+    }
+
+    /** Lets the following calls have any order. */
+    void beginUnordered(boolean areVisits) {
+        beforeGroup = compensations.size();
+        isVisiting = areVisits;
+    }
+
+    void endUnordered() {
+        beforeGroup = -1;
+        isVisiting = false;
+    }
+
+    void clearVisits() {
+        visits = new CallList(List.of());
+        unstored.setClearsVisits(true);
+    }
+
+    void onFailure(Runnable compensation) {
+        if (part > 0)
+            throw guard.misuse(
+                    "a compensation cannot register another one, with onFailure or an undo; handle its failure with try and catch");
+        compensations.push(compensation);
+    }
+
+    /** Records how the function has ended. Throws if it has not arrived where the journal has ended. */
+    ProcessFailure fail(ProcessFailure.Builder now) {
+        var missing = calls.firstUnmet();
+        if (missing != null && !missing.getCompensates()) requireMet("");
+        now.setCompensations(compensations.size());
+        var failure = state.hasFailure() ? state.getFailure().toBuilder() : now;
+        if (failure.getCompensations() != now.getCompensations() && !start.isForced() && !isAbandoned())
+            throw guard.differ("the function ends with " + now.getCompensations() + " compensations instead of "
+                    + failure.getCompensations());
+        // Compensations that have begun in the earlier form keep their time.
+        if (!state.getJournaled() || !state.hasFailure() && missing != null && missing.getCompensates())
+            failure.clearTimeMillis();
+        var ended = failure.setCompensations(now.getCompensations()).build();
+        if (!ended.equals(state.getFailure())) unstored.setFailure(ended);
+        nowMillis = Math.max(nowMillis, ended.getTimeMillis());
+        passedCalls = 0;
+        passedBytes = 0;
+        return ended;
+    }
+
+    /** Returns the next compensation, or null after the last one. */
+    @Nullable
+    Runnable nextPart() {
+        part++;
+        return compensations.poll();
+    }
+
+    /** Accepts that the code has not made the remaining calls of a part that an operator has abandoned. */
+    void excusePart() {
+        calls.excuse(call -> part == 0 ? !call.getCompensates() : call.getPart() <= part || compensations.isEmpty());
+    }
+
+    /** Notes the calls that an operator can try again if this failure ends a compensation. */
+    <T extends Throwable> T blame(T failure, List<Integer> places) {
+        if (!isVisiting)
+            sources.computeIfAbsent(failure, first -> new ArrayList<>()).addAll(places);
+        return failure;
+    }
+
+    List<Integer> sourcesOf(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(20)
+                .flatMap(each -> sources.getOrDefault(each, List.of()).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the commands of the current part that may have taken effect without a recorded outcome. */
+    List<ProcessCall> openCommands() {
+        return Stream.concat(calls.all().stream(), visits.all().stream())
+                .filter(call ->
+                        Calls.isOpen(call) && call.getNumber() > 0 && call.getPart() == part && !call.getOptional())
+                .toList();
+    }
+
+    /** Returns how many recorded compensations the code has not registered. */
+    int missingCompensations() {
+        var recorded = calls.all().stream()
+                .mapToInt(ProcessCall::getCompensations)
+                .max()
+                .orElse(0);
+        return part > 0 ? 0 : Math.max(recorded, state.getFailure().getCompensations()) - compensations.size();
+    }
+
+    private CallList list() {
+        return isVisiting ? visits : calls;
+    }
+
+    CallList calls() {
+        return calls;
+    }
+
+    CallList visits() {
+        return visits;
+    }
+
+    int part() {
+        return part;
+    }
+
+    Instant now() {
+        var started = Calls.instant(state.getStartedAt());
+        return nowMillis > started.toEpochMilli() ? Instant.ofEpochMilli(nowMillis) : started;
+    }
+}

@@ -1,0 +1,128 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.ByteString;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.ProcessCall;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The recorded calls of a process or of the visits of its fan-out, with what a replay has met and what it has changed. Not thread-safe. */
+final class CallList {
+    private final List<ProcessCall> calls = new ArrayList<>();
+    private final Map<Identity, Queue<Integer>> places = new HashMap<>();
+    private final BitSet ordered = new BitSet();
+    private final BitSet unmet = new BitSet();
+
+    /** The calls of the function that the replay has not met, also the optional ones. */
+    private final BitSet outstanding = new BitSet();
+
+    private final BitSet changed = new BitSet();
+    private int stored;
+
+    /** The time of a wait is compared afterwards, because the earlier form lacks it. */
+    private record Identity(ProcessCall.Kind kind, String name, ByteString digest, boolean compensates) {
+        Identity(ProcessCall call) {
+            this(
+                    call.getKind(),
+                    call.getName(),
+                    Calls.isTimed(call) ? ByteString.EMPTY : call.getDigest(),
+                    call.getCompensates());
+        }
+    }
+
+    CallList(List<ProcessCall> recorded) {
+        for (var call : recorded) {
+            var place = stored++;
+            calls.add(
+                    call.getPlace() == place
+                            ? call
+                            : call.toBuilder().setPlace(place).build());
+            places.computeIfAbsent(new Identity(call), first -> new ArrayDeque<>(1))
+                    .add(place);
+            // A release may remove a marker.
+            if (call.getKind() == ProcessCall.Kind.MARKER) continue;
+            ordered.set(place, call.getOrdered() || Calls.isTimed(call));
+            unmet.set(place, !call.getOptional());
+            outstanding.set(place, !call.getCompensates());
+        }
+    }
+
+    /** Returns the first call that has asked for the same and is not met yet, or null. */
+    @Nullable
+    ProcessCall find(ProcessCall asked) {
+        var same = places.get(new Identity(asked));
+        return same == null || same.isEmpty() ? null : calls.get(same.element());
+    }
+
+    /** Returns whether no other call must be met before this one. */
+    boolean isNext(ProcessCall found) {
+        var first = unmet.nextSetBit(0);
+        if (!unmet.get(found.getPlace()) || first == found.getPlace()) return true;
+        var barrier = ordered.nextSetBit(first);
+        return barrier < 0 || barrier > found.getPlace();
+    }
+
+    void meet(ProcessCall found) {
+        Objects.requireNonNull(places.get(new Identity(found))).remove();
+        unmet.clear(found.getPlace());
+        outstanding.clear(found.getPlace());
+    }
+
+    @Nullable
+    ProcessCall firstUnmet() {
+        return unmet.isEmpty() ? null : calls.get(unmet.nextSetBit(0));
+    }
+
+    boolean hasOutstanding() {
+        return !outstanding.isEmpty();
+    }
+
+    /** Accepts that the code has not made these calls. It may still make them later. */
+    void excuse(Predicate<ProcessCall> which) {
+        for (var place : unmet.stream().toArray()) {
+            if (!which.test(calls.get(place))) continue;
+            unmet.clear(place);
+            set(calls.get(place).toBuilder().setOptional(true));
+        }
+    }
+
+    ProcessCall add(ProcessCall.Builder call) {
+        calls.add(ProcessCall.getDefaultInstance());
+        return set(call.setPlace(calls.size() - 1));
+    }
+
+    ProcessCall set(ProcessCall.Builder call) {
+        var built = call.build();
+        calls.set(built.getPlace(), built);
+        changed.set(built.getPlace());
+        return built;
+    }
+
+    /** Forgets the last answers and markers of a part if nothing has followed from them, so that the next attempt gets new ones. */
+    void dropUnstored(int part) {
+        while (calls.size() > stored && calls.get(calls.size() - 1).getPart() == part) {
+            calls.remove(calls.size() - 1);
+            changed.clear(calls.size());
+        }
+    }
+
+    List<ProcessCall> all() {
+        return calls;
+    }
+
+    /** Returns the calls that are new or have changed since the last call of this method. */
+    List<ProcessCall> takeChanges() {
+        var changes = changed.stream().mapToObj(calls::get).toList();
+        changed.clear();
+        stored = calls.size();
+        return changes;
+    }
+}

@@ -1,0 +1,48 @@
+package dev.parvi.core.process;
+
+import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.HoldReason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+
+/** Repeats a command of a process until it has an outcome. */
+final class CommandRetries {
+    /** The process is then held, and so retried without a thread. */
+    private static final Duration REPEATED_FOR = Duration.ofSeconds(50);
+
+    private CommandRetries() {}
+
+    /** Fails with {@link Withheld} if the command gets no final outcome. */
+    static CompletableFuture<CommandOutcome> ask(TurnHost host, EntityCommand command) {
+        return ask(host, command, 1, host.tick().after(REPEATED_FOR));
+    }
+
+    private static CompletableFuture<CommandOutcome> ask(
+            TurnHost host, EntityCommand command, int attempt, long until) {
+        var deadline = Instant.ofEpochMilli(host.tick().millis()).plus(RetryPolicy.ATTEMPT_MAX);
+        return host.client()
+                .ask(command.withDeadline(deadline))
+                .exceptionally(failure -> new OutcomeUnknown(failure.toString()))
+                .thenCompose(outcome -> {
+                    var verdict = RetryPolicy.of(command, outcome);
+                    if (verdict == RetryPolicy.Verdict.FINAL) return CompletableFuture.completedFuture(outcome);
+                    if (verdict == RetryPolicy.Verdict.FAILED || host.tick().uptime() >= until || host.isEnding())
+                        throw noOutcome(command, String.valueOf(((Throwable) outcome).getMessage()));
+                    var pause = new CompletableFuture<Void>();
+                    host.after(RetryPolicy.pause(attempt), () -> pause.complete(null));
+                    return pause.thenCompose(over -> ask(host, command, attempt + 1, until));
+                });
+    }
+
+    static Withheld noOutcome(EntityCommand command, String why) {
+        return new Withheld(
+                HoldReason.NO_OUTCOME,
+                "the call " + Calls.nameOf(command.method().name(), command.entity()) + " has no outcome: " + why);
+    }
+}

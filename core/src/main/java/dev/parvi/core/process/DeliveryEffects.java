@@ -1,0 +1,140 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.Empty;
+import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.delivery.FanOut;
+import dev.parvi.core.lists.ListPages;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Retry;
+import dev.parvi.entity.StepFailed;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.HoldReason;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessTurn;
+import dev.parvi.protobuf.ProcessWrite;
+import dev.parvi.protobuf.schema.ProcessService;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Runs a turn in the earlier form, as the delivery of its event. Release {@code f717678} may have begun the turn, or may repeat it, so the commands,
+ * their order and the end of the turn must stay as they are.
+ */
+record DeliveryEffects(TurnRunner.Start start, DeliveryContext context) implements TurnEffects {
+    private static final int BYTES_USUAL = 64 << 10;
+    private static final int BYTES_MAX = 512 << 10;
+
+    @Override
+    public long write(ProcessWrite.Builder write) {
+        var turn = ProcessTurn.newBuilder().setNumber(start.state().getTurn());
+        for (var call : write.getRecord().getCallsList()) {
+            if (call.getPlace() < start.state().getCallsCount()) {
+                if (call.getOptional()) {
+                    turn.addExcused(call.getPlace());
+                    continue;
+                }
+                turn.addDropped(call.getPlace());
+            }
+            if (!Calls.isOpen(call) || call.getKind() == ProcessCall.Kind.STEP)
+                turn.addCalls(call.toBuilder().clearPlace());
+        }
+        if (write.hasEnd()) {
+            var end = write.getEnd().toBuilder();
+            end.getResultBuilder().clearShape();
+            turn.getCallsList().forEach(call -> end.addCalls(Calls.withoutData(call)));
+            turn.clearCalls().clearExcused().setEnd(end);
+        } else turn.setForced(start.isForced());
+        if (write.hasWait())
+            turn.setWait(write.getWait()).getWaitBuilder().getCallBuilder().clearPlace();
+        return ask(start.own(".Advance", turn.build())).revision();
+    }
+
+    private CommandOutcome.Completed ask(EntityCommand command) {
+        return (CommandOutcome.Completed)
+                Failures.await(send(command, ProcessCall.getDefaultInstance()).thenApply(outcome -> {
+                    Calls.require(outcome);
+                    return outcome;
+                }));
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> send(EntityCommand command, ProcessCall call) {
+        context.onProgress();
+        return context.ask(command).thenApply(outcome -> {
+            if (outcome instanceof NotServing ended)
+                throw new CompletionException(ended.getCause() == null ? ended : ended.getCause());
+            return outcome;
+        });
+    }
+
+    @Override
+    public ListQuery.Page list(ListQuery.Request request, ListPages pages) {
+        context.onProgress();
+        return Failures.await(context.list(request));
+    }
+
+    @Override
+    public Optional<ProcessCall> attempt(ProcessCall step, Duration timeout, Callable<ProcessCall> code) {
+        context.onProgress();
+        try {
+            return Optional.of(context.once(
+                    StoredCalls.nameInDelivery(step),
+                    ProcessCall.class,
+                    Retry.times(1).within(timeout),
+                    code));
+        } catch (StepFailed slow) {
+            return Optional.empty();
+        }
+    }
+
+    /** Visits a list, and lets the delivery record its ids and commands. */
+    void forEach(
+            ListQuery.Request list,
+            Function<String, ? extends CompletableFuture<?>> visit,
+            Consumer<String> onProgress) {
+        var unused = FanOut.run(context, list, visit, onProgress);
+    }
+
+    @Override
+    public boolean isCancelRequested() {
+        return !context.end().isDone()
+                && ((ProcessInfo) ask(start.own(ProcessService.GET, Empty.getDefaultInstance()))
+                                .reply())
+                        .getCancelRequested();
+    }
+
+    @Override
+    public boolean isFull(int calls, int bytes) {
+        if (bytes > BYTES_MAX)
+            throw new Withheld(
+                    HoldReason.LIMIT_REACHED,
+                    "a call of the process, or a group of all(...), has more than 448 KiB of replies");
+        return calls >= start.host().callsPerTurn() || bytes >= BYTES_USUAL;
+    }
+
+    @Override
+    public boolean isAfter(String marker) {
+        return context.isAfter(marker);
+    }
+
+    /** Operators can act only on a hold in the journal. The delivery withholds the end of the turn if the code has not repeated all its effects. */
+    @Override
+    public boolean handsOver(Throwable failure) {
+        var reason = Withheld.reasonOf(failure);
+        return start.host().writesJournal()
+                && !context.end().isDone()
+                && reason != HoldReason.NO_OUTCOME
+                && reason != HoldReason.LIMIT_REACHED;
+    }
+}

@@ -1,0 +1,213 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.ResultValues;
+import dev.parvi.entity.Retry;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.RecordedClient;
+import dev.parvi.process.ProcessContext;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.SignalSource;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessCall.Kind;
+import dev.parvi.protobuf.ProcessWait;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/** The context that the function of a process gets for one turn. It checks each use, and passes it on. */
+final class FunctionContext implements ProcessContext, SignalSource, RecordedClient {
+    private final TurnRunner.Scope scope;
+    private final FunctionGuard guard;
+    private final CallJournal journal;
+    private final ProcessCommands commands;
+    private final ProcessSteps steps;
+    private final ProcessLists lists;
+    private final Random random;
+    private final Map<String, Boolean> markers = new HashMap<>();
+
+    FunctionContext(TurnRunner.Scope scope) {
+        this.scope = scope;
+        this.guard = scope.guard();
+        this.journal = scope.journal();
+        this.commands = new ProcessCommands(scope);
+        this.steps = new ProcessSteps(scope);
+        this.lists = new ProcessLists(scope, commands);
+        var ofFunction = scope.keys().randomOfFunction(journal.now());
+        this.random = new Random(0) {
+            @Override
+            protected int next(int bits) {
+                if (!lists.isInDelivery()) guard.enter();
+                var visit = commands.visit();
+                return (visit == null ? ofFunction : visit.random()).getAsInt() >>> (Integer.SIZE - bits);
+            }
+        };
+    }
+
+    @Override
+    public String id() {
+        return EntityName.parse(scope.start().entity()).id();
+    }
+
+    @Override
+    public String principal() {
+        return scope.start().state().getPrincipal();
+    }
+
+    @Override
+    public Instant now() {
+        return journal.now();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
+        if (lists.isInDelivery()) return lists.askInDelivery(command);
+        guard.enter();
+        return commands.ask(command, false);
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> askAndWait(EntityCommand command, Predicate<Message> condition) {
+        enterOutsideOfVisits("wait for a process; use start");
+        if (!command.type().isRun(command.method()))
+            throw guard.misuse("a process cannot wait for the reply to a query; let a consumer send it a signal");
+        return commands.ask(command, true);
+    }
+
+    @Override
+    public CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
+        enterInOrder();
+        return CompletableFuture.completedFuture(lists.page(request));
+    }
+
+    @Override
+    public <T, R> List<R> all(Collection<T> items, Function<? super T, ? extends CompletableFuture<? extends R>> call) {
+        enterInOrder();
+        return commands.all(List.copyOf(items), call);
+    }
+
+    @Override
+    public void forEach(ListQuery list, Function<String, ? extends CompletableFuture<?>> visit) {
+        enterInOrder();
+        lists.forEach(list.request(), visit);
+    }
+
+    @Override
+    public <T> T collect(
+            ListQuery list,
+            Class<T> type,
+            T initial,
+            BinaryOperator<T> combine,
+            Function<String, ? extends CompletableFuture<? extends T>> visit) {
+        enterInOrder();
+        return lists.collect(list.request(), new ProcessLists.Fold<>(type, initial, combine), visit);
+    }
+
+    @Override
+    public <T> T step(String name, Class<T> type, Step<T> code) {
+        return step(name, type, Retry.forever(), code);
+    }
+
+    @Override
+    public <T> T step(String name, Class<T> type, Retry retry, Step<T> code) {
+        enterInOrder();
+        return steps.run(new ProcessSteps.Request<>(name, ByteString.EMPTY, type, retry, code), null);
+    }
+
+    @Override
+    public void step(String name, Action code) {
+        step(name, void.class, ProcessSteps.withoutResult(code));
+    }
+
+    @Override
+    public <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code) {
+        enterInOrder();
+        return steps.run(new ProcessSteps.Request<>(name, digestOf(input), type, retry, code), null);
+    }
+
+    @Override
+    public <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code, Undo<T> undo) {
+        enterInOrder();
+        return steps.run(new ProcessSteps.Request<>(name, digestOf(input), type, retry, code), undo);
+    }
+
+    private ByteString digestOf(Object input) {
+        return guard.guarded(() -> ResultValues.digestOf(input));
+    }
+
+    @Override
+    public void sleep(Duration time) {
+        await(Kind.SLEEP, "", Calls.lasting(time));
+    }
+
+    @Override
+    public void sleepUntil(Instant time) {
+        await(Kind.SLEEP, "", ProcessWait.newBuilder().setUntil(Calls.timestamp(time)));
+    }
+
+    @Override
+    public <M extends Message> Optional<M> awaitSignal(String rpc, M prototype, Duration timeout) {
+        var call = await(Kind.SIGNAL, rpc, Calls.lasting(timeout));
+        return call.hasValue() ? Optional.of(journal.read(prototype, call)) : Optional.empty();
+    }
+
+    /** Only its time tells a wait from one that a release has added before it. */
+    private ProcessCall await(Kind kind, String name, ProcessWait.Builder wait) {
+        enterInOrder();
+        var asked = journal.call(kind, name);
+        if (scope.start().state().getJournaled()) asked.setDigest(wait.build().toByteString());
+        var call = journal.repeatOrAwait(asked, wait);
+        if (call.getCancelled()) throw journal.endPart();
+        return call;
+    }
+
+    @Override
+    public void onFailure(Runnable compensation) {
+        enterOutsideOfVisits(
+                "register a compensation, because a replay skips it; register one with a forEach of its own before");
+        journal.onFailure(compensation);
+    }
+
+    @Override
+    public boolean isAfter(String change) {
+        enterInOrder();
+        return markers.computeIfAbsent(change, first -> {
+            var marker = journal.call(Kind.MARKER, change);
+            if (journal.repeat(marker) != null) return true;
+            if (journal.isReplaying() || !guard.guarded(() -> scope.effects().isAfter(change))) return false;
+            journal.add(marker.setValue(ByteString.EMPTY));
+            return true;
+        });
+    }
+
+    private void enterOutsideOfVisits(String what) {
+        guard.enter();
+        if (commands.visit() != null || lists.isInDelivery()) throw guard.misuse("a visit of forEach cannot " + what);
+    }
+
+    private void enterInOrder() {
+        guard.enter();
+        if (commands.isInGroup() || lists.isInDelivery())
+            throw guard.misuse(
+                    "the code of all and forEach can only send commands and queries; use a loop for steps and waits");
+    }
+}

@@ -1,0 +1,158 @@
+package dev.parvi.core.process;
+
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.protobuf.HoldReason;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the function of a process to one thread, stops it, and notices if it never returns. Thread-safe. */
+final class FunctionGuard {
+    private static final Duration CHECKED_EVERY = Duration.ofSeconds(10);
+    private static final int IDLE_CHECKS_MAX = 6;
+    private static final Duration SPIN_PAUSE = Duration.ofMillis(100);
+    private static final ThreadLocal<@Nullable FunctionGuard> IN_STEP = new ThreadLocal<>();
+
+    private final TurnHost host;
+    private final Set<Thread> dismissed = ConcurrentHashMap.newKeySet(1);
+    private @Nullable Thread thread;
+    private @Nullable Stop stop;
+    private Runnable cancelCheck = () -> {};
+    private int idleChecks;
+    private int waits;
+    private boolean hasLateCall;
+
+    FunctionGuard(TurnHost host) {
+        this.host = host;
+    }
+
+    /** Lets the current thread run the function or a compensation. If it does not return, another thread gets the failure. */
+    synchronized void begin(Consumer<Throwable> onEndless) {
+        thread = Thread.currentThread();
+        stop = null;
+        idleChecks = 0;
+        cancelCheck = host.after(CHECKED_EVERY, () -> check(onEndless));
+    }
+
+    /** Counts checks instead of time, so that a frozen node does not take its pause for an endless loop. */
+    private synchronized void check(Consumer<Throwable> onEndless) {
+        if (thread == null) return;
+        if (waits > 0 || ++idleChecks <= IDLE_CHECKS_MAX) {
+            cancelCheck = host.after(CHECKED_EVERY, () -> check(onEndless));
+            return;
+        }
+        var endless = new Withheld(
+                HoldReason.ENDLESS_FUNCTION,
+                "the function has neither made a call nor returned for a minute; move slow work into a step, wait with process.sleep, and do not catch Throwable");
+        dismissed.add(thread);
+        thread.interrupt();
+        thread = null;
+        stop = null;
+        host.run(() -> onEndless.accept(endless));
+    }
+
+    /** Returns false if another thread has taken over the turn. */
+    synchronized boolean end() {
+        if (dismissed.remove(Thread.currentThread())) return false;
+        cancelCheck.run();
+        thread = null;
+        return true;
+    }
+
+    /** Throws unless the current thread may use the context now. */
+    void enter() {
+        if (dismissed.contains(Thread.currentThread())) {
+            // Java cannot end a thread, but a loop that catches everything need not take a whole core.
+            var unused = Thread.interrupted();
+            LockSupport.parkNanos(SPIN_PAUSE.toNanos());
+            throw new Stop(Stop.Kind.LOST, null);
+        }
+        synchronized (this) {
+            if (IN_STEP.get() == this)
+                throw misuse("a step cannot use its process, because a replay skips it; return a result instead");
+            if (thread != Thread.currentThread())
+                throw misuse(
+                        "the process is used on another thread, so a replay could have another order; use a loop, or process.all");
+            hasLateCall |= stop != null && stop.kind == Stop.Kind.PART;
+            requireRunning();
+        }
+    }
+
+    /** Each error is a new one, because try-with-resources cannot add an error to itself. */
+    synchronized void requireRunning() {
+        if (stop != null) throw new Stop(stop.kind, stop.getCause());
+    }
+
+    /** Returns whether the code has made a call after its cancellation, as a {@code finally} block does. */
+    synchronized boolean hasLateCall() {
+        return hasLateCall;
+    }
+
+    /** Returns why the part has stopped, or null if it has ended by itself. */
+    synchronized @Nullable Stop takeStop() {
+        var taken = stop;
+        stop = null;
+        return taken;
+    }
+
+    /** The first stop counts, unless a later one has a failure. */
+    synchronized Stop stop(Stop.Kind kind, @Nullable Throwable cause) {
+        if (dismissed.contains(Thread.currentThread())) return new Stop(Stop.Kind.LOST, null);
+        if (stop == null || stop.kind == Stop.Kind.TURN && cause != null) stop = new Stop(kind, cause);
+        return new Stop(stop.kind, stop.getCause());
+    }
+
+    Stop hold(Throwable cause) {
+        return stop(Stop.Kind.HELD, cause);
+    }
+
+    Stop misuse(String sentence) {
+        return hold(new Withheld(HoldReason.MISUSE, sentence));
+    }
+
+    Stop differ(String how) {
+        return hold(new Withheld(HoldReason.CODE_DIFFERS, "the code differs from the journal: " + how));
+    }
+
+    /** Does work of Parvi, which may block. Its failure must not reach the function, which would take another path than in a replay. */
+    <T> T guarded(Supplier<T> work) {
+        countWait(1);
+        try {
+            return uncatchable(work);
+        } finally {
+            countWait(-1);
+        }
+    }
+
+    /** Runs code whose failure holds the process, whatever the function catches. */
+    <T> T uncatchable(Supplier<T> code) {
+        try {
+            return code.get();
+        } catch (Stop stopped) {
+            throw stop(stopped.kind, stopped.getCause());
+        } catch (RuntimeException | Error failure) {
+            throw hold(Failures.cause(failure));
+        }
+    }
+
+    private synchronized void countWait(int change) {
+        waits += change;
+        idleChecks = 0;
+    }
+
+    /** Runs the code of a step, which a test runs on the thread of the function. */
+    <T> T inStep(Callable<T> code) throws Exception {
+        IN_STEP.set(this);
+        try {
+            return code.call();
+        } finally {
+            IN_STEP.remove();
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.Empty;
+import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.EntityIds;
+import dev.parvi.core.lists.FieldConditions;
+import dev.parvi.core.lists.ListPages;
+import dev.parvi.core.positions.HandledMarks;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.ErasedReply;
+import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.Origin;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.StepFailed;
+import dev.parvi.entity.util.ShownRevision;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessProgress;
+import dev.parvi.protobuf.ProcessRecord;
+import dev.parvi.protobuf.ProcessWrite;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+
+/** Writes the journal through the entity of the process, sends its commands, and runs its steps. Not thread-safe. */
+final class JournalEffects implements TurnEffects {
+    private final TurnRunner.Start start;
+    private final TurnHost host;
+    private final Activity activity;
+    private final boolean isRehearsal;
+    private int records;
+
+    JournalEffects(TurnRunner.Start start, Activity activity, boolean isRehearsal) {
+        this.start = start;
+        this.host = start.host();
+        this.activity = activity;
+        this.isRehearsal = isRehearsal;
+        this.records = start.state().getRecords();
+    }
+
+    /** Divides a large record. Its calls stay in their order, so a command is never stored before an answer from which it follows. */
+    @Override
+    public long write(ProcessWrite.Builder write) {
+        var whole = write.getRecord();
+        if (isRehearsal || isKnownHold(whole)) return 0;
+        var record = whole.toBuilder()
+                .clearCalls()
+                .clearVisits()
+                .clearFailure()
+                .clearHold()
+                .clearAttempt()
+                .clearIds();
+
+        var bytes = 0;
+        for (var n = 0; n < whole.getCallsCount() + whole.getVisitsCount(); n++) {
+            var isVisit = n >= whole.getCallsCount();
+            var call = isVisit ? whole.getVisits(n - whole.getCallsCount()) : whole.getCalls(n);
+            if (write.hasEnd()) call = Calls.withoutData(call);
+            else if (bytes > 0 && bytes + call.getSerializedSize() > CallJournal.VALUE_BYTES_MAX) {
+                store(ProcessWrite.newBuilder().setRecord(record));
+                record.clear();
+                bytes = 0;
+            }
+            bytes += call.getSerializedSize();
+            if (isVisit) record.addVisits(call);
+            else record.addCalls(call);
+        }
+        if (whole.hasFailure()) record.setFailure(whole.getFailure());
+        if (whole.hasHold()) record.setHold(whole.getHold());
+        if (whole.hasAttempt()) record.setAttempt(whole.getAttempt());
+        return store(write.setRecord(record.addAllIds(whole.getIdsList())));
+    }
+
+    /** The retries of a held process store nothing while they get no further. */
+    private boolean isKnownHold(ProcessRecord record) {
+        return records == start.state().getRecords()
+                && record.hasHold()
+                && record.getHold().equals(start.state().getHold())
+                && record.getCallsCount() + record.getVisitsCount() == 0
+                && !record.hasFailure();
+    }
+
+    /** A write whose answer was lost is rejected like the write of a second runner. The worker then continues from the stored state. */
+    private long store(ProcessWrite.Builder write) {
+        var turn = start.state().getTurn();
+        var cause = new ProcessKeys(start.entity(), start.state().getName()).ofCauses() + "/"
+                + (write.hasEnd() ? write.getEnd().getStatus() : turn + "." + records);
+        var command = start.own(
+                        ".Record", write.setTurn(turn).setRecords(records++).build())
+                .withCauseKey(cause);
+        try {
+            if (!host.isEnding()
+                    && host.await(send(command, ProcessCall.getDefaultInstance()))
+                            instanceof CommandOutcome.Completed stored)
+                return new ShownRevision(stored.revision()).place();
+        } catch (RuntimeException failure) {
+            throw new Stop(Stop.Kind.LOST, failure);
+        }
+        throw new Stop(Stop.Kind.LOST, null);
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> send(EntityCommand command, ProcessCall call) {
+        var traced = command.withKey("", false).withTrace(activity.traceparent());
+        var origin = Origin.ofEvent(start.process().name(), call.getRevision(), start.entity());
+        var sent = call.getNumber() == 0
+                ? traced
+                : traced.withKey(StoredCalls.commandKey(origin, call), false)
+                        .withOrigin(origin)
+                        .withKeyTime(Instant.ofEpochMilli(call.getTimeMillis()));
+        var fault = EntityIds.faultOf(command.id(), host.idBytesMax());
+        CompletableFuture<CommandOutcome> answer = fault.isEmpty()
+                ? ask(sent, call)
+                : CompletableFuture.completedFuture(
+                        Rejection.ofField(Rejection.Code.INVALID_ARGUMENT, "id", "the id " + fault));
+        return answer.thenApply(outcome -> {
+            if (outcome instanceof Rejection rejection && call.getNumber() > 0)
+                host.observer().onRejected(sent, rejection, true);
+            return outcome;
+        });
+    }
+
+    /** An expired key only means that the command is late, unless its outcome was removed. */
+    private CompletableFuture<CommandOutcome> ask(EntityCommand command, ProcessCall call) {
+        return CommandRetries.ask(host, command).thenCompose(outcome -> {
+            if (ErasedReply.in(outcome).isPresent() && call.getChosenKey().isEmpty())
+                throw CommandRetries.noOutcome(command, "it was executed, but its reply was removed with the entity");
+            if (!HandledMarks.isExpired(outcome)) return CompletableFuture.completedFuture(outcome);
+            return HandledMarks.judge(host.store(), command).thenCompose(verdict -> {
+                if (verdict.wasHandled()) throw CommandRetries.noOutcome(command, "its key has expired");
+                return ask(verdict.later(), call);
+            });
+        });
+    }
+
+    @Override
+    public ListQuery.Page list(ListQuery.Request request, ListPages pages) {
+        var unused = FieldConditions.planOf(request);
+        return host.await(pages.read(host.client(), request));
+    }
+
+    @Override
+    public Optional<ProcessCall> attempt(ProcessCall step, Duration timeout, Callable<ProcessCall> code) {
+        var traced = activity.step(step.getName());
+        var ended = new CompletableFuture<Optional<ProcessCall>>();
+        var unused = ended.whenComplete((outcome, failure) -> traced.end(
+                failure != null || outcome.filter(ProcessCall::hasValue).isPresent()
+                        ? failure
+                        : new StepFailed("the attempt has failed")));
+        var interrupt = host.runIsolated(() -> traced.run(() -> {
+            try {
+                ended.complete(Optional.of(code.call()));
+            } catch (Exception | Error failure) {
+                ended.completeExceptionally(failure);
+            }
+        }));
+        var cancel = host.after(timeout, () -> {
+            if (ended.complete(Optional.empty())) interrupt.run();
+        });
+        try {
+            return host.await(ended);
+        } finally {
+            cancel.run();
+        }
+    }
+
+    @Override
+    public boolean isCancelRequested() {
+        return !isRehearsal
+                && host.await(CommandRetries.ask(host, start.own(".Progress", Empty.getDefaultInstance())))
+                        instanceof CommandOutcome.Completed answer
+                && ((ProcessProgress) answer.reply()).getCancelRequested();
+    }
+
+    @Override
+    public boolean isFull(int calls, int bytes) {
+        return calls >= host.callsPerTurn();
+    }
+
+    @Override
+    public boolean isRehearsal() {
+        return isRehearsal;
+    }
+}

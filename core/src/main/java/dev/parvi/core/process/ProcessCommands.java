@@ -1,0 +1,343 @@
+package dev.parvi.core.process;
+
+import dev.parvi.core.delivery.FanOut;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.KeySpelling;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Futures;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.JournalWrites;
+import dev.parvi.protobuf.HoldReason;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessCall.Kind;
+import dev.parvi.protobuf.ProcessJoined;
+import dev.parvi.protobuf.ProcessRecord;
+import dev.parvi.protobuf.ProcessWait;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the commands and queries of a process, alone or in groups. Their futures complete on the thread of the function and in the order of the calls,
+ * so a replay runs their callbacks in the same order.
+ */
+final class ProcessCommands {
+    private final TurnRunner.Scope scope;
+    private final FunctionGuard guard;
+    private final CallJournal journal;
+    private final boolean isJournaled;
+    private final Map<String, Integer> counts = new HashMap<>();
+
+    /** The calls of a group that are not sent yet, or null outside of a group. */
+    private @Nullable List<Asked> group;
+
+    private @Nullable Visit visit;
+
+    /** The visit of one entity in a fan-out. A replay skips it, so it has counters and random numbers of its own. */
+    record Visit(String entity, String fanOut, Map<String, Integer> counts, IntSupplier random) {}
+
+    private static final class Asked {
+        final EntityCommand command;
+        final boolean awaitsEnd;
+        final @Nullable Visit visit;
+        final CompletableFuture<CommandOutcome> answer;
+
+        /** Its record. For a process that is awaited, this becomes the record of its end. */
+        ProcessCall call = ProcessCall.getDefaultInstance();
+
+        Asked(
+                EntityCommand command,
+                boolean awaitsEnd,
+                @Nullable Visit visit,
+                CompletableFuture<CommandOutcome> answer) {
+            this.command = command;
+            this.awaitsEnd = awaitsEnd;
+            this.visit = visit;
+            this.answer = answer;
+        }
+    }
+
+    ProcessCommands(TurnRunner.Scope scope) {
+        this.scope = scope;
+        this.guard = scope.guard();
+        this.journal = scope.journal();
+        this.isJournaled = scope.start().state().getJournaled();
+    }
+
+    @Nullable
+    Visit visit() {
+        return visit;
+    }
+
+    boolean isInGroup() {
+        return group != null;
+    }
+
+    /** @param awaitsEnd whether the outcome is the result of the process that the command starts */
+    CompletableFuture<CommandOutcome> ask(EntityCommand command, boolean awaitsEnd) {
+        var named = visit == null
+                ? named(command, partName(), counts, "")
+                : named(command, visit.fanOut, visit.counts, command.entity().equals(visit.entity) ? "" : visit.entity);
+        var asked = new Asked(named, awaitsEnd, visit, new Deferred<>());
+        if (group != null) group.add(asked);
+        else send(List.of(asked));
+        return asked.answer;
+    }
+
+    /** After a restore, the function may fail elsewhere. Its compensations must then not get the names of its other commands. */
+    private String partName() {
+        return journal.part() > 0 && !scope.keys().name().isEmpty() ? "/compensation" : "";
+    }
+
+    /** The events of the receiver are named by the process, so they get the same keys if a restore loses it and it is started again. */
+    EntityCommand named(EntityCommand command, String within, Map<String, Integer> numbers, String suffix) {
+        // After a force, the number may belong to a command of the earlier code.
+        if (command.method().isQuery() || scope.start().wasForced()) return command;
+        var number = numbers.merge(within + command.entity(), 1, Integer::sum);
+        return chosenKey(command).isEmpty()
+                ? command.withCauseKey(scope.keys().ofCauses() + within + "/" + number + "/" + suffix)
+                : command;
+    }
+
+    private static String chosenKey(EntityCommand command) {
+        var key = command.idempotencyKey();
+        return KeySpelling.unquoted(key).startsWith(EntityCommand.GENERATED_KEY_PREFIX) ? "" : key;
+    }
+
+    /** Callbacks get the outcomes that there are before the part ends for a missing one, because they may register compensations. */
+    private void send(List<Asked> round) {
+        record(round);
+        var open = round.stream()
+                .filter(asked -> Calls.isOpen(asked.call) && journal.mayResume())
+                .toList();
+        var failure = open.isEmpty() ? null : execute(open);
+        for (var asked : round)
+            if (failure == null && asked.awaitsEnd && asked.call.getKind() == Kind.COMMAND && asked.call.hasValue())
+                awaitEnd(asked);
+        var answered = round.stream()
+                .filter(asked -> asked.call.hasRejection()
+                        || asked.call.hasValue() && asked.awaitsEnd == (asked.call.getKind() == Kind.PROCESS))
+                .toList();
+        var outcomes = answered.stream().map(this::outcomeOf).iterator();
+        if (failure == null && !open.isEmpty() && isJournaled) journal.endIfFull();
+        var outer = visit;
+        for (var asked : answered) {
+            visit = asked.visit;
+            asked.answer.complete(outcomes.next());
+        }
+        visit = outer;
+        if (failure != null) throw guard.hold(failure);
+        if (answered.size() < round.size()) throw journal.endPart();
+        guard.requireRunning();
+        if (!open.isEmpty()) journal.endIfFull();
+    }
+
+    /** Finds the record of each call, or adds it. A command is stored before it is sent. */
+    private void record(List<Asked> round) {
+        var added = new ArrayList<Asked>();
+        for (var asked : round) {
+            var command = asked.command;
+            var call = journal.call(Kind.COMMAND, Calls.nameOf(command.method().name(), command.entity()))
+                    .setDigest(OutcomeRecords.digest(command.request()));
+            var recorded = journal.repeat(call);
+            asked.call = recorded == null ? call.build() : recorded;
+            if (recorded == null) added.add(asked);
+        }
+        if (!added.isEmpty()) journal.begin(added.get(0).call.toBuilder(), false);
+        for (var asked : added) asked.call = journal.open(asked.call.toBuilder());
+        if (!isJournaled || !journal.mayResume()) return;
+        var unsent = round.stream()
+                .filter(asked -> Calls.isOpen(asked.call)
+                        && asked.call.getNumber() == 0
+                        && !asked.command.method().isQuery())
+                .toList();
+        for (var asked : unsent)
+            asked.call =
+                    journal.update(journal.numbered(asked.call.toBuilder()).setChosenKey(chosenKey(asked.command)));
+        if (!unsent.isEmpty()) journal.store(ProcessRecord.newBuilder());
+    }
+
+    /** Sends the calls for one entity in their order, and records the outcomes. Returns why a call has none, or null. */
+    private @Nullable Throwable execute(List<Asked> open) {
+        var last = new HashMap<String, CompletableFuture<CommandOutcome>>();
+        var sent = new ArrayList<CompletableFuture<CommandOutcome>>();
+        for (var asked : open) {
+            var before = last.get(asked.command.entity());
+            var answer = (before == null ? Futures.done() : before)
+                    .thenCompose(done -> scope.effects().send(asked.command, asked.call));
+            last.put(asked.command.entity(), answer);
+            sent.add(answer);
+        }
+        awaitAll(sent);
+        Throwable first = null;
+        for (var n = 0; n < open.size(); n++)
+            try {
+                close(open.get(n), sent.get(n).join());
+            } catch (CompletionException | Withheld failure) {
+                if (first == null) first = Failures.cause(failure);
+            }
+        return first;
+    }
+
+    private void awaitAll(List<CompletableFuture<CommandOutcome>> sent) {
+        guard.guarded(() -> scope.start()
+                .host()
+                .await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
+                        .handle((done, failure) -> true)));
+    }
+
+    private void close(Asked asked, CommandOutcome outcome) {
+        var command = asked.command;
+        var call = asked.call.toBuilder();
+        if (outcome instanceof Rejection rejection) {
+            if (asked.awaitsEnd
+                    && (rejection.code() == Rejection.Code.DELETED
+                            || rejection.message().equals(JournalWrites.REMOVED))) throw removed(command);
+            Calls.rejected(call, rejection);
+        } else Calls.answered(call, Calls.require(outcome));
+        if (!isJournaled) call.clearShape();
+        else if (call.getValue().size() > CallJournal.VALUE_BYTES_MAX)
+            throw new Withheld(
+                    HoldReason.LIMIT_REACHED,
+                    "the reply to " + Calls.describe(asked.call)
+                            + " has more than 448 KiB; let the entity reply with less");
+        var result = asked.awaitsEnd && call.hasValue() ? join(command) : ProcessCall.getDefaultInstance();
+        var canErase = command.type().retention().isDeclared()
+                || command.type().deletion().isPresent();
+        asked.call = journal.close(call.setErasable(
+                canErase && (call.hasRejection() || !call.getValue().isEmpty())));
+        if (Calls.hasOutcome(result))
+            asked.call = journal.add(Calls.endedBy(journal.call(Kind.PROCESS, command.entity()), result));
+    }
+
+    /** Asks a child to report its end, because it may be removed before this process waits for it. Returns its result if it has one. */
+    private ProcessCall join(EntityCommand run) {
+        var joined =
+                ProcessJoined.newBuilder().setParent(scope.start().entity()).build();
+        var sent = scope.effects()
+                .send(Calls.own(run.type(), run.id(), ".Join", joined), ProcessCall.getDefaultInstance());
+        awaitAll(List.of(sent));
+        if (sent.join() instanceof CommandOutcome.Completed answer) return (ProcessCall) answer.reply();
+        throw removed(run);
+    }
+
+    private static Withheld removed(EntityCommand run) {
+        return CommandRetries.noOutcome(run, "that process was removed with its result; give its type a longer keep");
+    }
+
+    /** A child whose end the journal lacks stays without an outcome if the function is only replayed. */
+    private void awaitEnd(Asked asked) {
+        var wait = journal.call(Kind.PROCESS, asked.command.entity());
+        var over =
+                journal.mayAwaitChild() ? journal.repeatOrAwait(wait, ProcessWait.newBuilder()) : journal.repeat(wait);
+        if (over != null) asked.call = over;
+    }
+
+    /** The revision is not recorded, because no generated client shows it. */
+    private CommandOutcome outcomeOf(Asked asked) {
+        var call = asked.call;
+        var method = asked.command.method();
+        if (call.hasRejection())
+            return journal.blame(
+                    Calls.rejection(call.getRejection()),
+                    call.getKind() == Kind.COMMAND ? List.of(call.getPlace()) : List.of());
+        var isStart = asked.command.type().isRun(method) && !asked.awaitsEnd;
+        return new CommandOutcome.Completed(0, isStart ? method.reply() : journal.read(method.reply(), call), false);
+    }
+
+    <T, R> List<R> all(List<T> items, Function<? super T, ? extends CompletableFuture<? extends R>> call) {
+        var results = new ArrayList<R>();
+        journal.beginUnordered(false);
+        try {
+            for (var from = 0; from < items.size(); from += FanOut.GROUP) {
+                var futures =
+                        this.<T, R>inGroup(items.subList(from, Math.min(items.size(), from + FanOut.GROUP)), call);
+                Rejection first = null;
+                // A bug in one callback must not end as the rejection of another call.
+                for (var future : futures)
+                    if (!(Failures.of(future) instanceof Rejection rejection)) results.add(Failures.await(future));
+                    else first = first == null ? rejection : journal.blame(first, journal.sourcesOf(rejection));
+                if (first != null) throw first;
+            }
+        } finally {
+            journal.endUnordered();
+        }
+        return results;
+    }
+
+    /** Runs the visits of one group of a fan-out. Returns their futures, which are complete. */
+    <R> List<CompletableFuture<? extends R>> visit(
+            List<Visit> visits, Function<String, ? extends CompletableFuture<? extends R>> code) {
+        return this.<Visit, R>inGroup(visits, each -> {
+            visit = each;
+            try {
+                return code.apply(EntityName.parse(each.entity).id());
+            } catch (Rejection ofBlockingClient) {
+                return CompletableFuture.<R>failedFuture(ofBlockingClient);
+            }
+        });
+    }
+
+    private <T, R> List<CompletableFuture<? extends R>> inGroup(
+            List<T> items, Function<? super T, ? extends CompletableFuture<? extends R>> call) {
+        var futures = new ArrayList<CompletableFuture<? extends R>>();
+        group = new ArrayList<>();
+        try {
+            for (var item : items) futures.add(call.apply(item));
+            sendGroup();
+        } finally {
+            group = null;
+            visit = null;
+        }
+        if (!futures.stream().allMatch(CompletableFuture::isDone))
+            throw guard.misuse("all and forEach can only wait for calls through their process; use a step for others");
+        return futures;
+    }
+
+    private void sendGroup() {
+        while (group != null && !group.isEmpty()) {
+            var round = List.copyOf(group);
+            group.clear();
+            send(round);
+        }
+    }
+
+    /** The calls of a group are sent when its code has returned, so code that waits for one would never return. A visit may wait for its own. */
+    private final class Deferred<T> extends CompletableFuture<T> {
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new Deferred<>();
+        }
+
+        @Override
+        public T join() {
+            requireDone();
+            return super.join();
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException {
+            requireDone();
+            return super.get();
+        }
+
+        private void requireDone() {
+            if (isDone()) return;
+            guard.enter();
+            if (visit != null) sendGroup();
+            if (!isDone()) throw guard.misuse("the code of all(...) must not wait; use clients that return futures");
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
+import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EntityType;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.EventContext;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.ProcessEvents;
+import dev.parvi.protobuf.HoldReason;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessInterest;
+import dev.parvi.protobuf.ProcessJoined;
+import dev.parvi.protobuf.ProcessProgress;
+import dev.parvi.protobuf.ProcessState;
+import dev.parvi.protobuf.ProcessTurn;
+import dev.parvi.protobuf.ProcessWrite;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The consumer of a process type. It watches turns, sets the timers of waits, and passes results and cancellations between parents and children. */
+public final class ProcessWorker extends EventConsumer<ProcessEvent> {
+    private static final String TIMER = "wait";
+
+    private final DurableProcess<?, ?> process;
+
+    private ProcessWorker(DurableProcess<?, ?> process) {
+        this.process = process;
+    }
+
+    /** Returns the consumer for a process, and any other consumer as it is. */
+    public static EventConsumer<?> of(EventConsumer<?> consumer) {
+        return consumer instanceof DurableProcess<?, ?> process ? new ProcessWorker(process) : consumer;
+    }
+
+    /** Returns whether a consumer has the name of the worker of this process type. */
+    public static boolean isNameOf(String consumer, String type) {
+        return consumer.equals(nameOf(type));
+    }
+
+    public static String nameOf(String type) {
+        return type + "-process";
+    }
+
+    @Override
+    public EntityType<ProcessState, ProcessEvent> type() {
+        return process.type();
+    }
+
+    @Override
+    public String name() {
+        return process.name();
+    }
+
+    @Override
+    protected void accept(ProcessEvent event, EventContext delivered) {
+        var context = (DeliveryContext) delivered;
+        var own = EntityName.parse(context.stored().log());
+        switch (event.getEventCase()) {
+            case STARTED, CONTINUED, RESUMED -> {
+                if (ProcessEvents.beginsTurn(event))
+                    context.await(
+                            new TurnWatch(process, context, event.getContinued().getTurn()).watch());
+                else runInEarlierForm(context);
+            }
+            case WAITING -> {
+                var state = context.state(ProcessState.class);
+                var turn = ProcessTurn.newBuilder().setNumber(state.getTurn()).build();
+                var unused = context.at(state.getWait().getUntil(), TIMER).ask(command(own, ".Wake", turn, context));
+                joinChild(own, state, context);
+            }
+            case CANCEL_REQUESTED -> joinChild(own, context.state(ProcessState.class), context);
+            case DUE -> {
+                var parents = context.state(ProcessState.class).getParentsList();
+                var unused = context.ask(
+                        isCancelledAbove(own.text(), parents, new HashSet<>(), context)
+                                ? command(
+                                        own,
+                                        ".Join",
+                                        ProcessJoined.newBuilder()
+                                                .setParent(parents.get(0))
+                                                .setCancels(true)
+                                                .build(),
+                                        context)
+                                : command(own, ".Resume", event.getDue(), context));
+            }
+            case ENDED -> {
+                var ended = event.getEnded();
+                if (ended.hasForgetsAt()) {
+                    var unused = context.at(ended.getForgetsAt(), TIMER)
+                            .ask(command(own, ".Forget", Empty.getDefaultInstance(), context));
+                } else if (ended.getHasWaited()) context.cancel(TIMER);
+                for (var parent : ended.getParentsList())
+                    notify(EntityName.parse(parent), own, ended.getResult(), context);
+            }
+            case RECORDED, ADVANCED, SIGNALLED, JOINED, REPORTED, FORGOTTEN -> {}
+            default -> throw new IllegalStateException("a later release of Parvi has stored this event");
+        }
+    }
+
+    /** A process loses events only after its end. A parent that misses the result asks again within a day. */
+    @Override
+    protected void startedFromState(EventContext context) {}
+
+    /** The event is delivered again after a crash or a reset. Other code must not add to a turn that has ended. */
+    private void runInEarlierForm(DeliveryContext context) {
+        if (context.sender().isFollowedBy(later -> ProcessEvents.endsTurn(StoredCalls.eventIn(later)))) return;
+        var start = new TurnRunner.Start(
+                hostOf(context), process, context.stored(), context.state(ProcessState.class), context.isForced());
+        context.await(TurnRunner.run(start, context.sender().activity(), new DeliveryEffects(start, context)));
+    }
+
+    /** Asks the process that this one waits for to report its end, and passes a cancellation on. */
+    private static void joinChild(EntityName own, ProcessState state, DeliveryContext context) {
+        var awaited = state.getWait().getCall();
+        if (awaited.getKind() != ProcessCall.Kind.PROCESS) return;
+        var child = EntityName.parse(awaited.getName());
+        var joined = ProcessJoined.newBuilder()
+                .setParent(own.text())
+                .setCancels(state.getCancelRequested() && !awaited.getCompensates());
+        var outcome = Failures.await(context.ask(command(child, ".Join", joined.build(), context)));
+        // A process that is gone has sent its result, which is on its way, unless an operator has forced its purge.
+        if (outcome instanceof Rejection && !joined.getCancels()) return;
+        var result = outcome instanceof Rejection gone
+                ? Calls.rejected(ProcessCall.newBuilder(), gone).build()
+                : (ProcessCall) Calls.require(outcome);
+        if (Calls.hasOutcome(result)) notify(own, child, result, context);
+        else if (hostOf(context).writesJournal()) breakCircle(own, awaited, context);
+    }
+
+    /** Holds a process that waits for itself, or ends that wait if it is cancelled. The answers change, so the delivery does not record them. */
+    private static void breakCircle(EntityName own, ProcessCall awaited, DeliveryContext context) {
+        var chain = new LinkedHashSet<String>();
+        for (var next = awaited.getName();
+                !next.equals(own.text());
+                next = progressOf(EntityName.parse(next), context).getChild())
+            if (next.isEmpty() || !chain.add(next)) return;
+        var now = progressOf(own, context);
+        if (!now.getChild().equals(awaited.getName())) return;
+        if (now.getCancelRequested() && !awaited.getCompensates()) {
+            askUnrecorded(own, ".Abandon", StringValue.of(awaited.getName()), context);
+            return;
+        }
+        var write = ProcessWrite.newBuilder().setTurn(now.getTurn()).setRecords(now.getRecords());
+        write.getRecordBuilder().getHoldBuilder().setReason(HoldReason.CIRCULAR_WAIT);
+        if (!now.getHeld()) askUnrecorded(own, ".Record", write.build(), context);
+        throw new Withheld(
+                HoldReason.CIRCULAR_WAIT,
+                "the process waits for itself" + (chain.isEmpty() ? "" : " through " + String.join(", ", chain))
+                        + "; use start in place of one run");
+    }
+
+    private static ProcessProgress progressOf(EntityName process, DeliveryContext context) {
+        return askUnrecorded(process, ".Progress", Empty.getDefaultInstance(), context)
+                        instanceof CommandOutcome.Completed answer
+                ? (ProcessProgress) answer.reply()
+                : ProcessProgress.getDefaultInstance();
+    }
+
+    private static CommandOutcome askUnrecorded(
+            EntityName process, String method, Message request, DeliveryContext context) {
+        var host = hostOf(context);
+        return host.await(CommandRetries.ask(host, command(process, method, request, context)));
+    }
+
+    /** A deadline must not overtake a cancellation that is on its way, as it would when consumers resume after a pause. */
+    private static boolean isCancelledAbove(
+            String child, List<String> parents, Set<String> asked, DeliveryContext context) {
+        for (var parent : parents) {
+            if (!asked.add(parent)) continue;
+            var outcome = Failures.await(
+                    context.ask(command(EntityName.parse(parent), ".Inquire", StringValue.of(child), context)));
+            if (outcome instanceof Rejection) continue;
+            var interest = (ProcessInterest) Calls.require(outcome);
+            if (interest.getCancels() || isCancelledAbove(parent, interest.getParentsList(), asked, context))
+                return true;
+        }
+        return false;
+    }
+
+    private static void notify(EntityName parent, EntityName child, ProcessCall result, DeliveryContext context) {
+        var named = result.toBuilder()
+                .setKind(ProcessCall.Kind.PROCESS)
+                .setName(child.text())
+                .build();
+        var unused = context.ask(command(parent, ".Notify", named, context));
+    }
+
+    private static EntityCommand command(EntityName process, String method, Message request, DeliveryContext context) {
+        var type = hostOf(context).type(process.type());
+        if (type == null) throw new IllegalStateException("this release has no process " + process.type());
+        return Calls.own(type, process.id(), method, request);
+    }
+
+    private static TurnHost hostOf(DeliveryContext context) {
+        return (TurnHost) context.sender().workerHost();
+    }
+}

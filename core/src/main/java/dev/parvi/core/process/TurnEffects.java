@@ -1,0 +1,51 @@
+package dev.parvi.core.process;
+
+import dev.parvi.core.lists.ListPages;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.ListQuery;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessWrite;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+
+/** What a turn does outside of its function. The methods block, unless they return a future. */
+interface TurnEffects {
+    /** Stores changes of the journal, and perhaps ends the turn. Returns the place of the last event. */
+    long write(ProcessWrite.Builder write);
+
+    /**
+     * Sends a command until it has an outcome.
+     *
+     * @param call its record, or the default instance for a command of Parvi that is safe to repeat
+     */
+    CompletableFuture<CommandOutcome> send(EntityCommand command, ProcessCall call);
+
+    ListQuery.Page list(ListQuery.Request request, ListPages pages);
+
+    /** Runs one attempt of a step on another thread. Returns its outcome, or nothing after the time limit. */
+    Optional<ProcessCall> attempt(ProcessCall step, Duration timeout, Callable<ProcessCall> code);
+
+    /** Asks the entity, because a turn that is held never ends, and no later one would see the cancellation. */
+    boolean isCancelRequested();
+
+    /** Returns whether a turn ends after it has added this much. */
+    boolean isFull(int calls, int bytes);
+
+    /** Returns the answer to a marker that the journal lacks, after all recorded calls. */
+    default boolean isAfter(String marker) {
+        return true;
+    }
+
+    /** Returns whether the turn ends in place of a hold, and leaves the failure to the next one. */
+    default boolean handsOver(Throwable failure) {
+        return false;
+    }
+
+    /** Returns whether nothing may take effect. */
+    default boolean isRehearsal() {
+        return false;
+    }
+}

@@ -1,0 +1,48 @@
+package dev.parvi.core.process;
+
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.entity.util.Failures;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Everything around the turns of processes. */
+public interface TurnHost extends WorkerHost {
+    /** It determines the requests of {@code .Advance}, so another number would hold the turns that are under way in an upgrade. */
+    int CALLS_PER_TURN = 100;
+
+    Tick tick();
+
+    /** Runs a quick task after a pause, on any thread. The result cancels it. */
+    Runnable after(Duration pause, Runnable task);
+
+    /** Blocks code that {@link #run} has started. The thread is released through the host, which decides when such code runs. */
+    default <T> T await(CompletableFuture<T> work) {
+        return Failures.await(work.whenCompleteAsync((result, failure) -> {}, this::run));
+    }
+
+    /** Returns after how many calls a turn ends. Tests have fewer, and so replay more often. */
+    default int callsPerTurn() {
+        return CALLS_PER_TURN;
+    }
+
+    /** Returns whether this is a test, in which pauses have no jitter, and a replay compares what steps have captured. */
+    default boolean isStrict() {
+        return false;
+    }
+
+    /** Returns false while a node of an earlier release runs. */
+    default boolean writesJournal() {
+        return true;
+    }
+
+    /** Identifies this node among the members of its cluster. */
+    default long nodeId() {
+        return 0;
+    }
+
+    /** Returns whether the node has interrupted its code, because it stops. */
+    default boolean isEnding() {
+        return false;
+    }
+}

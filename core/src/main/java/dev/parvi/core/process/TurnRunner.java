@@ -1,0 +1,302 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.Message;
+import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.StepFailed;
+import dev.parvi.entity.loading.ContextLoader;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.ProcessEvents;
+import dev.parvi.process.journal.ProcessWaits;
+import dev.parvi.protobuf.HoldReason;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessEnded;
+import dev.parvi.protobuf.ProcessFailure;
+import dev.parvi.protobuf.ProcessHold;
+import dev.parvi.protobuf.ProcessInfo.Status;
+import dev.parvi.protobuf.ProcessRecord;
+import dev.parvi.protobuf.ProcessState;
+import dev.parvi.protobuf.ProcessWrite;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the function of a process and then its compensations, until the process waits, ends or is held. */
+public final class TurnRunner {
+    private static final Rejection CANCELLED =
+            Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the process was cancelled");
+
+    private final Start start;
+    private final ProcessState state;
+    private final TurnEffects effects;
+    private final FunctionGuard guard;
+    private final CallJournal journal;
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final ProcessEnded.Builder end = ProcessEnded.newBuilder();
+
+    /**
+     * What a turn starts from.
+     *
+     * @param event the event that has begun the turn
+     * @param state the state after it, or after a later record of the turn
+     * @param isForced whether an operator has accepted that the code differs
+     */
+    public record Start(
+            TurnHost host, DurableProcess<?, ?> process, Logs.Entry event, ProcessState state, boolean isForced) {
+        String entity() {
+            return event.log();
+        }
+
+        long millis() {
+            return event.event().getTimeMillis();
+        }
+
+        boolean wasForced() {
+            return isForced || state.getWasForced();
+        }
+
+        /** Returns a command for the entity of the process. */
+        EntityCommand own(String method, Message request) {
+            return Calls.own(process.type(), EntityName.parse(entity()).id(), method, request);
+        }
+    }
+
+    private interface Part {
+        void run() throws Exception;
+    }
+
+    private TurnRunner(Start start, TurnEffects effects) {
+        this.start = start;
+        this.state = start.state();
+        this.effects = effects;
+        this.guard = new FunctionGuard(start.host());
+        this.journal = new CallJournal(start, guard, effects);
+    }
+
+    /** Runs a turn on a thread of the host. Completes when it is stored or another runner has it. Fails if the process is held. */
+    public static CompletableFuture<Void> run(Start start, Activity activity) {
+        return run(start, activity, new JournalEffects(start, activity, false));
+    }
+
+    /** Replays a process without effects, cancels it there, and runs each compensation up to its first effect. Fails with what would hold it. */
+    public static CompletableFuture<Void> rehearse(
+            TurnHost host, DurableProcess<?, ?> process, Logs.Entry last, ProcessState state) {
+        var waits = new ProcessWaits(state, Instant.ofEpochMilli(host.tick().millis()), true);
+        var cancelled = state.hasWait()
+                ? ProcessEvents.apply(state, waits.cancelled(state.getWait().getCall()))
+                : state;
+        var start = new Start(host, process, last, cancelled, false);
+        var untraced = Activity.within("");
+        return run(start, untraced, new JournalEffects(start, untraced, true));
+    }
+
+    static CompletableFuture<Void> run(Start start, Activity activity, TurnEffects effects) {
+        var turn = new TurnRunner(start, effects);
+        start.host().run(() -> activity.run(() -> turn.runFrom(turn::function)));
+        return turn.done;
+    }
+
+    private void runFrom(@Nullable Part first) {
+        try (var ignored = ContextLoader.of(start.process().getClass())) {
+            for (var part = first; part != null; ) {
+                guard.begin(endless -> runFrom(after(endless)));
+                var thrown = failureOf(part);
+                if (!guard.end()) return;
+                part = after(thrown);
+            }
+        }
+    }
+
+    private static @Nullable Throwable failureOf(Part part) {
+        try {
+            part.run();
+            return null;
+        } catch (Throwable thrown) {
+            return Failures.cause(thrown);
+        }
+    }
+
+    private void function() throws Exception {
+        var stored = ProcessCall.newBuilder()
+                .setName("Run")
+                .setValue(state.getRequest())
+                .setShape(state.getRequestShape());
+        var request = journal.read(Calls.run(start.process().type()).request(), stored.build());
+        var result = DurableProcess.runFunction(
+                start.process(),
+                request,
+                new FunctionContext(
+                        new Scope(start, guard, journal, effects, new ProcessKeys(start.entity(), state.getName()))));
+        guard.requireRunning();
+        guard.enter();
+        Objects.requireNonNull(result, "the function of the process has returned null");
+        if (state.hasFailure() || journal.isAbandoned()) throw journal.endPart();
+        journal.requireMet("");
+        if (result.getSerializedSize() > CallJournal.VALUE_BYTES_MAX)
+            throw guard.hold(
+                    new Withheld(
+                            HoldReason.LIMIT_REACHED,
+                            "the result of the process has more than 448 KiB; store the data in entities, and return their ids"));
+        end.setStatus(Status.COMPLETED).setResult(Calls.answered(ProcessCall.newBuilder(), result));
+    }
+
+    /** What the calls of one turn share. */
+    record Scope(Start start, FunctionGuard guard, CallJournal journal, TurnEffects effects, ProcessKeys keys) {}
+
+    /** Takes the end of a part. Returns the next one, or null if the turn is over. */
+    private @Nullable Part after(@Nullable Throwable thrown) {
+        try {
+            var next = nextOrHold(thrown);
+            if (next == null) done.complete(null);
+            return next;
+        } catch (RuntimeException | Error failure) {
+            var cause = failure instanceof Stop ? failure.getCause() : failure;
+            if (cause == null) done.complete(null);
+            else done.completeExceptionally(cause);
+            return null;
+        }
+    }
+
+    private @Nullable Part nextOrHold(@Nullable Throwable thrown) {
+        var stop = guard.takeStop();
+        try {
+            if (stop != null && stop.kind == Stop.Kind.LOST) throw stop;
+            if (stop == null || stop.kind != Stop.Kind.TURN)
+                return next(stop == null ? thrown : stop.getCause(), stop == null);
+            journal.writePause();
+            return null;
+        } catch (Stop stopped) {
+            var cause = stopped.getCause();
+            if (stopped.kind != Stop.Kind.HELD || cause == null) throw stopped;
+            hold(cause);
+            return null;
+        }
+    }
+
+    /** @param isOwn whether the code has ended by itself */
+    private @Nullable Part next(@Nullable Throwable failure, boolean isOwn) {
+        journal.endUnordered();
+        if (journal.isAbandoned()) journal.excusePart();
+        if (journal.part() > 0) {
+            if (failure != null && !journal.isAbandoned()) throw guard.hold(isOwn ? ofCompensation(failure) : failure);
+        } else if (failure != null || !isOwn) endFunction(failure, isOwn);
+        if (end.getStatus() != Status.COMPLETED) {
+            var compensation = journal.nextPart();
+            if (compensation != null) return compensation::run;
+            if (!journal.isAbandoned()) journal.requireMet("");
+        }
+        journal.write(ProcessWrite.newBuilder().setEnd(end));
+        return null;
+    }
+
+    private void endFunction(@Nullable Throwable failure, boolean isOwn) {
+        var rejection = isOwn ? rejectionOf(failure) : null;
+        var isBug = failure != null && rejection == null;
+        if (failure != null && isBug && !journal.isAbandoned() && !isCancelledAt(failure)) throw guard.hold(failure);
+        if (guard.hasLateCall() && !state.hasFailure())
+            start.host()
+                    .observer()
+                    .onAdvice(
+                            "a call that follows a cancellation is not made, even in a finally block; register it with onFailure");
+        // The process that this one has waited for may have passed a cancellation back.
+        var recorded = journal.fail(ProcessFailure.newBuilder()
+                .setStatus(rejection == null || journal.isCancelled() ? Status.CANCELLED : Status.REJECTED)
+                .setRejection(Calls.rejected(ProcessCall.newBuilder(), rejection == null ? CANCELLED : rejection)
+                        .getRejection())
+                .setTimeMillis(
+                        isBug || journal.isAbandoned() ? start.host().tick().millis() : start.millis()));
+        end.setStatus(recorded.getStatus()).setResult(ProcessCall.newBuilder().setRejection(recorded.getRejection()));
+    }
+
+    /** Callers get neither the reason of a step, which may be private, nor a code that is only true of another entity. */
+    private @Nullable Rejection rejectionOf(@Nullable Throwable failure) {
+        if (failure instanceof StepFailed)
+            return Rejection.of(
+                    Rejection.Code.FAILED_PRECONDITION, describe(failedCalls(failure), "a step") + " has failed");
+        if (!(failure instanceof Rejection rejection)) return null;
+        return rejection.code().isForAuthors()
+                ? rejection
+                : Rejection.of(Rejection.Code.FAILED_PRECONDITION, rejection.message());
+    }
+
+    /** A cancellation ends a function that would be held, unless that could leave an effect without its compensation. */
+    private boolean isCancelledAt(Throwable failure) {
+        var missing = journal.calls().firstUnmet();
+        if (Withheld.reasonOf(failure) == HoldReason.CODE_DIFFERS
+                || !journal.openCommands().isEmpty()
+                || missing != null && !missing.getCompensates() && !start.isForced()) return false;
+        return state.hasFailure() || state.getCancelRequested() || effects.isCancelRequested();
+    }
+
+    private Throwable ofCompensation(Throwable failure) {
+        var rejection = rejectionOf(failure);
+        if (rejection == null) return failure;
+        var what = failure instanceof StepFailed
+                ? rejection.message() + ": " + failure.getMessage()
+                : describe(failedCalls(failure), "it") + " was rejected: " + rejection.message();
+        return journal.blame(
+                new Withheld(HoldReason.COMPENSATION_FAILED, "a compensation has failed, because " + what),
+                journal.sourcesOf(failure));
+    }
+
+    /** Stores the outcomes so far with the reason, and throws the cause. */
+    private void hold(Throwable cause) {
+        if (effects.handsOver(cause)) {
+            journal.write(ProcessWrite.newBuilder().setNextTurn(true));
+            return;
+        }
+        var reason = Withheld.reasonOf(cause);
+        var hold = ProcessHold.newBuilder()
+                .setReason(reason)
+                .setPart(journal.part())
+                .setSubject(subjectOf(cause));
+        if (state.getJournaled()) {
+            journal.calls().dropUnstored(journal.part());
+            journal.visits().dropUnstored(journal.part());
+            if (journal.part() > 0)
+                hold.addAllFailed(
+                        failedCalls(cause).stream().map(ProcessCall::getPlace).toList());
+            // Each further attempt would repeat an effect, or occupy another thread.
+            if (reason == HoldReason.UNSTORABLE_RESULT || reason == HoldReason.ENDLESS_FUNCTION)
+                hold.setFinalMessage(Positions.failureOf(cause));
+            journal.write(ProcessWrite.newBuilder()
+                    .setRecord(ProcessRecord.newBuilder().setHold(hold)));
+        }
+        throw new Stop(Stop.Kind.HELD, cause);
+    }
+
+    /** Returns what an operator would leave out. */
+    private String subjectOf(Throwable cause) {
+        var open = journal.openCommands();
+        var call = describe(open.isEmpty() ? failedCalls(cause) : open, "");
+        var missing = journal.missingCompensations();
+        return (journal.part() == 0 ? "the function" : "compensation " + journal.part())
+                + (call.isEmpty() ? "" : " at " + call)
+                + (open.isEmpty() ? "" : ", whose outcome is unknown")
+                + (missing > 0 ? ", and " + missing + " of its compensations, which the code has not registered" : "");
+    }
+
+    private List<ProcessCall> failedCalls(Throwable failure) {
+        var all = journal.calls().all();
+        return journal.sourcesOf(failure).stream()
+                .filter(place -> place < all.size())
+                .map(all::get)
+                .filter(call -> call.getCompensates() == (journal.part() > 0))
+                .toList();
+    }
+
+    private static String describe(List<ProcessCall> calls, String none) {
+        return calls.isEmpty()
+                ? none
+                : Calls.describe(calls.get(0)) + (calls.size() > 1 ? " and " + (calls.size() - 1) + " more" : "");
+    }
+}

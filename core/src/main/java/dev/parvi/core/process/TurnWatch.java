@@ -1,0 +1,82 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.Empty;
+import dev.parvi.core.delivery.CommandSender;
+import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.Futures;
+import dev.parvi.entity.util.ShownRevision;
+import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.ProcessProgress;
+import dev.parvi.protobuf.ProcessState;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Keeps the delivery of the event that has begun a turn open until that turn is over. Runs the turn if no other node does. */
+final class TurnWatch {
+    private static final Duration PAUSE_MIN = Duration.ofMillis(100);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+
+    private final DurableProcess<?, ?> process;
+    private final DeliveryContext context;
+    private final CommandSender delivery;
+    private final TurnHost host;
+    private final int turn;
+    private int pauses;
+
+    TurnWatch(DurableProcess<?, ?> process, DeliveryContext context, int turn) {
+        this.process = process;
+        this.context = context;
+        this.delivery = context.sender();
+        this.host = (TurnHost) delivery.workerHost();
+        this.turn = turn;
+    }
+
+    /** Fails if the process is held. */
+    CompletableFuture<Void> watch() {
+        return Futures.repeat(() -> {
+            if (context.end().isDone() || delivery.isOutdated() || host.isEnding())
+                throw new NotServing("the worker has ended");
+            context.onProgress();
+            var news = delivery.news();
+            return CommandRetries.ask(
+                            host, Calls.own(process.type(), context.id(), ".Progress", Empty.getDefaultInstance()))
+                    .thenCompose(outcome -> {
+                        if (!(outcome instanceof CommandOutcome.Completed answer
+                                        && answer.reply() instanceof ProcessProgress progress)
+                                || !progress.getOpen()
+                                || progress.getTurn() != turn) return CompletableFuture.completedFuture(false);
+                        delivery.setWaitsElsewhere(progress.getRunning());
+                        return (progress.getRunning() ? pause(news) : run(new ShownRevision(answer.revision()).place()))
+                                .thenApply(done -> true);
+                    });
+        });
+    }
+
+    private CompletableFuture<Void> pause(CompletableFuture<Void> news) {
+        return news.thenRun(host.after(RetryPolicy.pause(++pauses, PAUSE_MIN, PAUSE_MAX), () -> news.complete(null)));
+    }
+
+    private CompletableFuture<Void> run(long place) {
+        var running = CompletableFuture.supplyAsync(() -> (ProcessState) delivery.stateAt(place), host::run)
+                .thenCompose(state -> {
+                    var hold = state.getHold();
+                    if (!hold.getFinalMessage().isEmpty()) throw new Withheld(hold.getReason(), hold.getFinalMessage());
+                    return TurnRunner.run(
+                            new TurnRunner.Start(host, process, context.stored(), state, context.isForced()),
+                            delivery.activity());
+                });
+        keepOpen(running);
+        return running;
+    }
+
+    /** A turn has time limits of its own. */
+    private void keepOpen(CompletableFuture<Void> running) {
+        context.onProgress();
+        if (!running.isDone()) host.after(PAUSE_MAX, () -> keepOpen(running));
+    }
+}

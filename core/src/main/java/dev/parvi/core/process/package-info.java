@@ -1,0 +1,53 @@
+/**
+ * The engine of processes. Nodes, the testkit, the simulation and {@code parvi verify} run it through a {@link dev.parvi.core.process.TurnHost}. Not
+ * for applications.
+ *
+ * <p>A process is an entity that runs its own function. Its history is its <i>journal</i>: the only record of the function's <i>calls</i>, which are
+ * commands, queries, steps, waits and markers. A <i>step</i> is code of the user that calls another system. The function runs in <i>turns</i>. Each
+ * turn replays it from its start, and goes on until a wait, the end, or a hundred further calls.
+ *
+ * <h2>One wire</h2>
+ *
+ * <ol>
+ *   <li>{@code Run} reaches {@code ProcessEntity}, and {@code JournalWrites} decides the event <b>started</b>. It has the <i>name</i> of the process, a
+ *       digest of id, principal and request, from which {@code ProcessKeys} derives keys and random numbers.
+ *   <li>When the event is stored, the owner passes its state to {@code OwnedTurns}, which starts a {@code TurnRunner} on a thread.
+ *   <li>The function calls {@code withdraw} on its {@code FunctionContext}. {@code ProcessCommands} finds no such call in the {@code CallJournal}, and adds
+ *       an open one. {@code JournalEffects} stores it as the event <b>recorded</b>, and only then sends the command. The receiver stores one outcome
+ *       for its key ({@link dev.parvi.core.outcomes}).
+ *   <li>{@code deposit} takes the same path. Its event <b>recorded</b> also has the outcome of {@code withdraw}.
+ *   <li>The function returns. The event <b>ended</b> has the result and the last outcome, and {@code ReplyWait} answers the caller.
+ * </ol>
+ *
+ * <p>A large wire first waits for its approval. That unwinds the function with a {@code Stop}, and ends the turn with the event <b>waiting</b>. The
+ * entity alone decides how a wait ends ({@code ProcessWaits}). Its event <b>continued</b> has the signal, the timeout or the cancellation, and begins a turn.
+ *
+ * <h2>Failures</h2>
+ *
+ * <p>A turn needs only a state and a client, so any node can run it. Each write names the number of records that its runner has seen, and the entity
+ * rejects it if there are more. A second runner can therefore only repeat open calls, with their keys.
+ *
+ * <p>The consumer {@code TYPE-process} is a {@code ProcessWorker}. It sets timers, passes results and cancellations between processes, and watches each
+ * turn ({@code TurnWatch}). It runs a turn itself if no node does: after a crash, after a hold, or for an owner without consumers. The event that
+ * begins a turn counts as handled when the turn is over, and is the origin of its commands. Removals thus keep the outcomes that an open call needs,
+ * and a held process is retried and listed like any held event.
+ *
+ * <h2>Changed code</h2>
+ *
+ * <p>A replay must make the recorded calls in their order, with at least as many compensations registered, and must be able to read their outcomes.
+ * Nothing takes effect before it has met all of them. Otherwise the process is held, as it is for a bug, a limit or a misuse. All of these unwind the
+ * function with a {@code Stop}, so only a decision of the business reaches it as a {@code Rejection}.
+ *
+ * <p>The function and each compensation are the <i>parts</i> of a process. Compensations are code, so the replay registers them again. The journal has
+ * the function's failure with their number, and no release can revoke it. An operator can abandon the part that is held; the next one then follows.
+ *
+ * <h2>The earlier form</h2>
+ *
+ * <p>In release {@code f717678}, a turn is the delivery of the event <b>started</b> or <b>resumed</b>, and stores its calls at its end. {@code
+ * DeliveryEffects} completes such turns. The entity begins them only while a node of that release runs. A process changes to the journal between two
+ * turns, and keeps its keys and random numbers, because it has no name.
+ */
+@NullMarked
+package dev.parvi.core.process;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,136 @@
+package dev.parvi.process.journal;
+
+import com.google.protobuf.ByteString;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessEnded;
+import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessIntervention;
+import dev.parvi.protobuf.ProcessRecord;
+import dev.parvi.protobuf.ProcessStarted;
+import dev.parvi.protobuf.ProcessState;
+import dev.parvi.protobuf.ProcessTurn;
+import java.util.Comparator;
+import java.util.stream.IntStream;
+
+/** Applies the events of a process. The fingerprint of snapshots does not cover this code, so a stored event must always lead to the same state. */
+public final class ProcessEvents {
+    private ProcessEvents() {}
+
+    public static ProcessState apply(ProcessState before, ProcessEvent event) {
+        var state = before.toBuilder();
+        switch (event.getEventCase()) {
+            case STARTED -> start(state, event.getStarted());
+            case RECORDED -> record(state, event.getRecorded());
+            case CONTINUED ->
+                resume(
+                        state.setJournaled(true).setCancels(state.getCancelRequested()),
+                        event.getContinued().getCall());
+            case ADVANCED -> advance(state, event.getAdvanced());
+            case WAITING -> state.setWait(event.getWaiting()).setHasWaited(true).clearAttempt();
+            case RESUMED -> resume(state, event.getResumed());
+            case SIGNALLED -> state.addSignals(event.getSignalled());
+            case CANCEL_REQUESTED -> {
+                state.setCancelRequested(true);
+                if (state.hasHold()) state.getHoldBuilder().clearFinalMessage();
+            }
+            case JOINED -> state.addParents(event.getJoined().getParent());
+            case REPORTED -> state.setProgress(event.getReported().getProgress());
+            case ENDED -> end(state, event.getEnded());
+            case DUE, FORGOTTEN -> {}
+            default -> throw new IllegalStateException("a later release of Parvi has stored this event");
+        }
+        return state.build();
+    }
+
+    private static void start(ProcessState.Builder state, ProcessStarted started) {
+        state.setStatus(ProcessInfo.Status.RUNNING)
+                .setStartedAt(started.getTime())
+                .setPrincipal(started.getPrincipal())
+                .setRequest(requestOf(started))
+                .setRequestShape(started.getRun().getShape())
+                .setName(started.getRun().getDigest())
+                .setJournaled(started.hasRun());
+    }
+
+    public static ByteString requestOf(ProcessStarted started) {
+        return started.hasRun() ? started.getRun().getValue() : started.getRequest();
+    }
+
+    /** Returns whether the event begins a turn that is recorded in the journal. */
+    public static boolean beginsTurn(ProcessEvent event) {
+        return event.hasContinued() || event.getStarted().hasRun();
+    }
+
+    /** Returns false for the events of a turn that goes well, which the worker may read a moment later. */
+    public static boolean isUrgentForWorker(ProcessEvent event) {
+        if (event.hasRecorded())
+            return event.getRecorded().hasHold() || event.getRecorded().hasIntervention();
+        return !event.hasEnded() || event.getEnded().getParentsCount() > 0;
+    }
+
+    public static boolean endsTurn(ProcessEvent event) {
+        return event.hasWaiting() || event.hasContinued() || event.hasResumed() || event.hasEnded();
+    }
+
+    private static void record(ProcessState.Builder state, ProcessRecord record) {
+        state.setRecords(state.getRecords() + 1).clearHold().clearAttempt();
+        record.getCallsList().forEach(call -> put(state, call));
+        if (record.getClearsVisits()) state.clearVisits();
+        for (var visit : record.getVisitsList()) {
+            if (visit.getPlace() < state.getVisitsCount()) state.setVisits(visit.getPlace(), visit);
+            else state.addVisits(visit);
+            state.setCommands(Math.max(state.getCommands(), visit.getNumber()));
+        }
+        if (record.hasFailure()) state.setFailure(record.getFailure()).clearProgress();
+        if (record.hasHold()) state.setHold(record.getHold());
+        if (record.hasAttempt()) state.setAttempt(record.getAttempt());
+        if (record.hasIntervention()) state.addInterventions(record.getIntervention());
+        if (record.getIntervention().getKind() == ProcessIntervention.Kind.FORCED) state.setWasForced(true);
+    }
+
+    private static void put(ProcessState.Builder state, ProcessCall call) {
+        if (call.getPlace() < state.getCallsCount()) state.setCalls(call.getPlace(), call);
+        else state.addCalls(call);
+        state.setCommands(Math.max(state.getCommands(), call.getNumber()));
+        if (call.getKind() == ProcessCall.Kind.FAN_OUT && Calls.hasOutcome(call)) state.clearProgress();
+    }
+
+    private static void advance(ProcessState.Builder state, ProcessTurn turn) {
+        for (int place : turn.getExcusedList())
+            state.setCalls(place, state.getCalls(place).toBuilder().setOptional(true));
+        turn.getDroppedList().stream().sorted(Comparator.reverseOrder()).forEach(state::removeCalls);
+        state.addAllCalls(turn.getCallsList())
+                .setWasForced(state.getWasForced() || turn.getForced())
+                .clearProgress();
+    }
+
+    private static void resume(ProcessState.Builder state, ProcessCall call) {
+        state.clearWait().clearHold().clearAttempt().setTurn(state.getTurn() + 1);
+        if (call.getKind() == ProcessCall.Kind.STEP) put(state, call);
+        else if (call.getKind() != ProcessCall.Kind.KIND_UNSPECIFIED) state.addCalls(call);
+        IntStream.range(0, state.getSignalsCount())
+                .filter(place -> Calls.hasOutcome(call) && ProcessWaits.answers(state.getSignals(place), call))
+                .findFirst()
+                .ifPresent(state::removeSignals);
+    }
+
+    private static void end(ProcessState.Builder state, ProcessEnded end) {
+        if (state.getJournaled()) end.getCallsList().forEach(call -> put(state, call));
+        else state.addAllCalls(end.getCallsList());
+        var calls = state.getCallsList().stream().map(Calls::withoutData).toList();
+        var signals = state.getSignalsList().stream().map(Calls::withoutData).toList();
+        state.clearSignals()
+                .addAllSignals(signals)
+                .clearCalls()
+                .addAllCalls(calls)
+                .clearVisits()
+                .clearFailure()
+                .clearHold()
+                .clearAttempt();
+        state.setStatus(end.getStatus())
+                .setEndedAt(end.getTime())
+                .setResult(end.getResult())
+                .clearParents();
+    }
+}

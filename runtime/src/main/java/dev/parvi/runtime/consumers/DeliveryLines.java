@@ -1,0 +1,104 @@
+package dev.parvi.runtime.consumers;
+
+import ch.qos.logback.classic.Level;
+import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.NextAttempt;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.Origin;
+import dev.parvi.entity.Rejection;
+import dev.parvi.metrics.ConsumerMetrics;
+import dev.parvi.traces.WorkSpan;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes what the deliveries of a consumer, or the turns of a process, report to the log, the metrics and the traces. */
+class DeliveryLines implements WorkerHost.Observer {
+    static final Logger LOG = LoggerFactory.getLogger(Consumers.class);
+    private static final int ADVICE_MAX = 100;
+
+    final String consumer;
+    final ConsumerMetrics metrics;
+    private final Set<String> advice = ConcurrentHashMap.newKeySet();
+
+    DeliveryLines(String consumer) {
+        this.consumer = consumer;
+        this.metrics = ConsumerMetrics.of(consumer);
+    }
+
+    /** The message of a rejection may contain private data. */
+    @Override
+    public void onRejected(EntityCommand command, Rejection rejection, boolean isAwaited) {
+        metrics.onRejected(isAwaited);
+        LOG.atLevel(isAwaited ? Level.INFO : Level.WARN)
+                .log(
+                        "{} has rejected {} with {}{}; sent for {}",
+                        command.entity().replaceAll("\\p{Cntrl}", "?"),
+                        command.method().name(),
+                        rejection.code(),
+                        rejection.field().isEmpty() ? "" : " of " + rejection.field(),
+                        command.origin().name());
+    }
+
+    @Override
+    public void onGivenUp(String event, String step, String reason) {
+        metrics.onFailed();
+        LOG.warn("Consumer {} gives up {} for {}: {}", consumer, step, event, reason.replaceAll("\\p{Cntrl}", "?"));
+    }
+
+    @Override
+    public Activity onTimer(Schedule.Timer timer, EntityCommand command, long latenessMillis) {
+        metrics.onTimer(latenessMillis);
+        var revision = command.origin().event().map(Origin.Event::revision).orElse(timer.revision());
+        var name = "timer " + command.type().name() + " " + command.method().name();
+        return new Traced(WorkSpan.ofEvent(name, timer.entity(), revision, command.trace()));
+    }
+
+    @Override
+    public Activity onDelivery(Logs.Entry event) {
+        var trace = event.event().getTrace();
+
+        return new Traced(WorkSpan.ofEvent("consumer " + consumer, event.log(), event.shownRevision(), trace));
+    }
+
+    private record Traced(WorkSpan span) implements Activity {
+        @Override
+        public String traceparent() {
+            return span.traceparent();
+        }
+
+        @Override
+        public void run(Runnable code) {
+            span.run(code);
+        }
+
+        @Override
+        public Activity step(String name) {
+            return new Traced(span.part("step " + name));
+        }
+
+        @Override
+        public void end(@Nullable Throwable failure) {
+            span.end(failure instanceof NextAttempt ? failure.getCause() : failure);
+        }
+    }
+
+    @Override
+    public void onAttemptFailed(String sentence, @Nullable Throwable cause, boolean isLast) {
+        if (!isLast) metrics.onStepRetried();
+        LOG.atWarn()
+                .setCause(cause)
+                .log("Consumer {} reports that {}", consumer, sentence.replaceAll("\\p{Cntrl}", "?"));
+    }
+
+    @Override
+    public void onAdvice(String sentence) {
+        if (advice.size() < ADVICE_MAX && advice.add(sentence))
+            LOG.warn("In {}, {}", consumer, sentence.replaceAll("\\p{Cntrl}", "?"));
+    }
+}

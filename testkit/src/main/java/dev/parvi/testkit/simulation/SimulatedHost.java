@@ -1,0 +1,133 @@
+package dev.parvi.testkit.simulation;
+
+import dev.parvi.core.delivery.EntityIds;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.process.TurnHost;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.ListQuery;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** What a simulated node gives to the turns that it runs as their owner, and to its workers. */
+class SimulatedHost implements TurnHost, WorkerHost.Observer {
+    final SimulatedNode node;
+    final Cluster cluster;
+    final EventLoop loop;
+    final String type;
+
+    /** When it has last run code or sent a command. */
+    long activeAt;
+
+    SimulatedHost(SimulatedNode node, Cluster cluster, String type) {
+        this.node = node;
+        this.cluster = cluster;
+        this.loop = cluster.loop();
+        this.type = type;
+    }
+
+    @Override
+    public Runnable run(Runnable code) {
+        activeAt = loop.now();
+        if (node.hasCrashed()) cluster.threads().run(code);
+        else node.after(loop.below(3), () -> cluster.threads().run(code));
+        return () -> {};
+    }
+
+    @Override
+    public EntityClient client() {
+        return new EntityClient() {
+            @Override
+            public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
+                activeAt = loop.now();
+                return cluster.send(node, command);
+            }
+
+            @Override
+            public CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
+                return new StoreConnection(node, cluster).list(request);
+            }
+        };
+    }
+
+    @Override
+    public DeliveryStore store() {
+        return node.store();
+    }
+
+    @Override
+    public @Nullable Entity<?, ?> entity(String type) {
+        return cluster.application().entities().get(type);
+    }
+
+    @Override
+    public List<String> consumers() {
+        return Cluster.namesOf(type, node.consumers());
+    }
+
+    @Override
+    public boolean carriesSteps() {
+        return store().appendsTogether();
+    }
+
+    @Override
+    public int idBytesMax() {
+        return EntityIds.BYTES_MAX;
+    }
+
+    /** Short processes have several turns too. */
+    @Override
+    public int callsPerTurn() {
+        return 3;
+    }
+
+    @Override
+    public Tick tick() {
+        return new Tick(node.millis(), loop.now());
+    }
+
+    @Override
+    public Runnable after(Duration pause, Runnable task) {
+        var isCancelled = new AtomicBoolean();
+        node.after(pause.toMillis(), () -> {
+            if (!isCancelled.get()) task.run();
+        });
+        return () -> isCancelled.set(true);
+    }
+
+    /** Two releases may give the same lambda other settings. */
+    @Override
+    public boolean isStrict() {
+        return cluster.application().nextRelease().isEmpty();
+    }
+
+    @Override
+    public boolean writesJournal() {
+        return node.writesJournal();
+    }
+
+    @Override
+    public boolean isEnding() {
+        return node.hasCrashed();
+    }
+
+    @Override
+    public int deliveriesMax() {
+        return 2;
+    }
+
+    @Override
+    public void wake() {}
+
+    @Override
+    public Observer observer() {
+        return this;
+    }
+}

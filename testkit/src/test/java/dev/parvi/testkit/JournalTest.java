@@ -1,0 +1,327 @@
+package dev.parvi.testkit;
+
+import static dev.parvi.testkit.errands.Jar.note;
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Empty;
+import dev.parvi.entity.Rejection;
+import dev.parvi.process.ProcessContext;
+import dev.parvi.process.StepOutcome;
+import dev.parvi.protobuf.HoldReason;
+import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessInfo.Status;
+import dev.parvi.testkit.errands.Errand;
+import dev.parvi.testkit.errands.ErrandClient;
+import dev.parvi.testkit.errands.Jar;
+import dev.parvi.testkit.errands.JarClient;
+import dev.parvi.testkit.errands.Note;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Tests what the journal of a process notices: changed code, cancellations and misuse. */
+final class JournalTest {
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Note NOTHING = Note.getDefaultInstance();
+
+    private final Errand errand = new Errand((request, process) -> request);
+    private final InMemoryEntities entities = at(START);
+    private final ErrandClient.BlockingErrandClient errands = ErrandClient.blocking(entities);
+    private final List<String> log = new ArrayList<>();
+
+    @Test
+    void a_cancelled_process_takes_its_old_branch_and_compensates_at_the_time_of_the_cancellation() {
+        Consumer<ProcessContext> rent = process -> {
+            process.onFailure(() ->
+                    add(process, "hours", Duration.between(START, process.now()).toHours()));
+            process.sleep(ofDays(1));
+        };
+        start("e", rent);
+        release(process -> {
+            if (process.isAfter("new")) add(process, "new", 1);
+            else rent.accept(process);
+        });
+        entities.advance(ofHours(5));
+        errands.cancel("e");
+
+        assertThat(List.of(amount("hours"), amount("new"))).containsExactly(5L, 0L);
+        assertThat(errands.get("e").getStatus()).isEqualTo(Status.CANCELLED);
+    }
+
+    @Test
+    void an_added_removed_or_moved_wait_and_a_missing_compensation_differ() {
+        Map<String, Consumer<ProcessContext>> edits = Map.of(
+                "with another time",
+                        process -> {
+                            reserve(process);
+                            process.sleep(ofHours(1));
+                            process.sleep(ofDays(1));
+                        },
+                "leaves out the end of a sleep", JournalTest::reserve,
+                "leaves out the call Add",
+                        process -> {
+                            process.sleep(ofDays(1));
+                            reserve(process);
+                        },
+                "0 compensations instead of 1",
+                        process -> {
+                            add(process, "a", 1);
+                            process.sleep(ofDays(1));
+                        });
+        edits.forEach((difference, edit) -> {
+            start(difference, process -> {
+                reserve(process);
+                process.sleep(ofDays(1));
+            });
+            release(edit);
+            assertThatThrownBy(() -> errands.cancel(difference)).hasMessageContaining(difference);
+            assertThat(errands.get(difference).getHeld()).isEqualTo(HoldReason.CODE_DIFFERS);
+        });
+        assertThat(amount("a")).isEqualTo(edits.size());
+    }
+
+    @Test
+    void a_loop_of_steps_in_another_order_pays_no_seller_twice() {
+        Function<List<String>, Consumer<ProcessContext>> payOut = sellers -> process -> sellers.forEach(seller -> {
+            process.step("payout", seller, key -> log.add(seller));
+            process.sleep(ofHours(1));
+        });
+        start("e", payOut.apply(List.of("bob", "ann")));
+        release(payOut.apply(List.of("ann", "bob")));
+
+        assertThatThrownBy(() -> entities.advance(ofHours(1)))
+                .hasMessageContaining("the step \"payout\" with another input");
+        assertThat(log).containsExactly("bob");
+    }
+
+    @Test
+    void a_marker_with_the_pass_in_its_name_applies_to_the_later_passes() {
+        start("e", process -> List.of(1, 2).forEach(period -> process.sleep(ofHours(1))));
+        release(process -> List.of(1, 2).forEach(period -> {
+            if (process.isAfter("tax-" + period)) process.step("tax", period, key -> log.add("tax " + period));
+            process.sleep(ofHours(1));
+        }));
+        entities.advance(ofHours(2));
+
+        assertThat(log).containsExactly("tax 2");
+    }
+
+    @Test
+    void an_undo_gets_the_key_of_its_step_and_whether_its_outcome_is_unknown() {
+        var undone = new ArrayList<StepOutcome<String>>();
+        start("e", process -> {
+            for (var part : List.of("flight", "hotel", "car"))
+                process.step(
+                        "charge",
+                        part,
+                        String.class,
+                        key -> {
+                            log.add(key);
+                            if (part.equals("hotel")) throw new IOException("no answer");
+                            return part;
+                        },
+                        undone::add);
+        });
+        errands.cancel("e");
+
+        assertThat(undone).map(StepOutcome::key).containsExactly(log.get(1), log.get(0));
+        assertThat(undone).map(StepOutcome::isUnknown).containsExactly(true, false);
+        assertThat(undone.get(1).result()).contains("flight");
+        assertThat(undone).map(StepOutcome::undoKey).doesNotHaveDuplicates().doesNotContainAnyElementsOf(log);
+    }
+
+    @Test
+    void keys_and_random_numbers_follow_from_the_run_and_never_change() {
+        errand.replace((request, process) -> note(
+                process.step("charge", "ann", String.class, key -> key),
+                process.random().nextLong()));
+        var first = errands.run("tür-7", NOTHING);
+        var others = List.of(
+                first,
+                errands.run("tör-7", NOTHING),
+                ErrandClient.blocking(at(START)).run("tür-7", note("other", 0)),
+                ErrandClient.of(at(START)).as("eve").blocking().run("tür-7", NOTHING));
+
+        assertThat(ErrandClient.blocking(at(START.plusSeconds(9))).run("tür-7", NOTHING))
+                .isEqualTo(first);
+        assertThat(others).map(Note::getText).doesNotHaveDuplicates();
+        assertThat(others).map(Note::getAmount).doesNotHaveDuplicates();
+        assertThat(first.getText() + " " + first.getAmount()).isEqualTo("PIN");
+    }
+
+    @Test
+    void a_step_that_gains_a_result_is_held_and_one_that_loses_it_continues() {
+        Consumer<ProcessContext> without = process -> process.step("charge", key -> {});
+        Consumer<ProcessContext> with = process -> process.step("charge", String.class, key -> "id");
+        Consumer<ProcessContext> await = process -> Errand.nudge(process, ofDays(1));
+        start("gains", without.andThen(await));
+        start("loses", with.andThen(await));
+
+        assertThatThrownBy(() -> errands.nudge("gains", NOTHING)).hasMessageContaining("it has had no result");
+        release(without.andThen(await));
+        errands.nudge("loses", NOTHING);
+        assertThat(errands.get("loses").getStatus()).isEqualTo(Status.COMPLETED);
+    }
+
+    @Test
+    void a_step_can_reject() {
+        start(
+                "e",
+                process -> process.step("charge", key -> {
+                    throw Rejection.of(Rejection.Code.OUT_OF_RANGE, "declined");
+                }));
+
+        assertThatThrownBy(() -> errands.run("e", NOTHING))
+                .isInstanceOf(Rejection.class)
+                .hasMessage("declined");
+    }
+
+    @Test
+    void misuse_holds_the_process_and_says_what_to_write() {
+        Map<String, Consumer<ProcessContext>> uses = Map.of(
+                "use a loop, or process.all",
+                        process -> CompletableFuture.runAsync(
+                                        () -> add(process, "a", 1), code -> new Thread(code).start())
+                                .join(),
+                "with try and catch",
+                        process -> {
+                            process.onFailure(() -> process.onFailure(() -> add(process, "a", 1)));
+                            add(process, "lid", 1);
+                        },
+                "process.random()",
+                        process -> {
+                            var id = UUID.randomUUID();
+                            process.step("order", key -> log.add(id.toString()));
+                        });
+        uses.forEach((advice, use) -> {
+            assertThatThrownBy(() -> start(advice, use)).hasMessageContaining(advice);
+            assertThat(errands.get(advice).getHeld()).isEqualTo(HoldReason.MISUSE);
+        });
+        assertThat(amount("a")).isZero();
+    }
+
+    @Test
+    void what_visits_collect_is_recorded_and_a_variable_that_a_replay_would_lose_is_found() {
+        for (var n = 0; n < 150; n++) JarClient.blocking(entities).add("j" + n, note("", 1));
+        start("right", process -> {
+            var jars = JarClient.of(process);
+            long sum = process.collect(
+                    jars.list().where("amount", 1),
+                    Long.class,
+                    0L,
+                    Long::sum,
+                    id -> jars.add(id, note("", 1)).thenApply(Note::getAmount));
+            process.sleep(Duration.ZERO);
+            add(process, "sum", sum);
+        });
+        assertThat(amount("sum")).isEqualTo(300);
+
+        assertThatThrownBy(() -> start("wrong", process -> {
+                    var jars = JarClient.of(process);
+                    var sum = new AtomicLong();
+                    process.forEach(
+                            jars.list().where("amount", 2),
+                            id -> jars.add(id, note("", 1)).thenRun(sum::incrementAndGet));
+                }))
+                .hasMessageContaining("process.collect");
+
+        var ofTest = new AtomicLong();
+        start(
+                "observed",
+                process -> process.forEach(
+                        JarClient.of(process).list().where("amount", 3),
+                        id -> CompletableFuture.completedFuture(
+                                ofTest.addAndGet(add(process, id, 1).getAmount()))));
+        assertThat(ofTest).hasValue(600);
+    }
+
+    @Test
+    void the_removal_of_a_child_is_no_rejection() {
+        start("e", process -> {
+            if (process.id().equals("child")) return;
+            reserve(process);
+            ErrandClient.blocking(process).start("child", NOTHING);
+            process.sleep(ofDays(40));
+            ErrandClient.blocking(process).run("child", NOTHING);
+        });
+
+        assertThatThrownBy(() -> entities.advance(ofDays(41))).hasMessageContaining("longer keep");
+        assertThat(errands.get("e").getHeld()).isEqualTo(HoldReason.NO_OUTCOME);
+        assertThat(amount("a")).isOne();
+    }
+
+    @Test
+    void processes_that_wait_for_each_other_are_held_and_can_be_cancelled() {
+        assertThatThrownBy(() -> start("p", process -> {
+                    reserve(process);
+                    ErrandClient.blocking(process).run(process.id().equals("p") ? "q" : "p", NOTHING);
+                }))
+                .hasMessageContaining("waits for itself through errand/");
+        errands.cancel("p");
+
+        assertThat(List.of(errands.get("p"), errands.get("q")))
+                .map(ProcessInfo::getStatus)
+                .containsOnly(Status.CANCELLED);
+        assertThat(amount("a")).isZero();
+    }
+
+    @Test
+    void a_resource_that_makes_a_call_when_it_is_closed_does_so_once() {
+        errand.replace((request, process) -> {
+            try (AutoCloseable lock = () -> add(process, "closed", 1)) {
+                process.sleep(ofHours(1));
+            } catch (Exception any) {
+                log.add(any.toString());
+            }
+            return NOTHING;
+        });
+        errands.start("e", NOTHING);
+        entities.advance(ofHours(1));
+
+        assertThat(log).isEmpty();
+        assertThat(amount("closed")).isOne();
+    }
+
+    private InMemoryEntities at(Instant time) {
+        return InMemoryEntities.of(Clock.fixed(time, ZoneOffset.UTC), new Jar()).with(errand);
+    }
+
+    private void release(Consumer<ProcessContext> function) {
+        errand.replace((request, process) -> {
+            function.accept(process);
+            return NOTHING;
+        });
+    }
+
+    private void start(String id, Consumer<ProcessContext> function) {
+        release(function);
+        errands.start(id, NOTHING);
+    }
+
+    private static void reserve(ProcessContext process) {
+        add(process, "a", 1);
+        process.onFailure(() -> add(process, "a", -1));
+    }
+
+    private static Note add(ProcessContext process, String id, long amount) {
+        return JarClient.blocking(process).add(id, note("", amount));
+    }
+
+    private long amount(String id) {
+        return JarClient.blocking(entities).get(id, Empty.getDefaultInstance()).getAmount();
+    }
+}
