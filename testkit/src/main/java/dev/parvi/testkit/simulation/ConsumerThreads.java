@@ -23,7 +23,8 @@ final class ConsumerThreads {
     }
 
     void run(Runnable code) {
-        if (!mayBlock) {
+        // A thread of a crashed node that starts further code would wait for itself.
+if (!mayBlock || Thread.currentThread() instanceof ConsumerThread) {
             code.run();
             return;
         }
