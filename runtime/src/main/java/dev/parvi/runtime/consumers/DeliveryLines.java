@@ -1,6 +1,6 @@
 package dev.parvi.runtime.consumers;
 
-import ch.qos.logback.classic.Level;
+import org.slf4j.event.Level;
 import dev.parvi.core.delivery.Activity;
 import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.delivery.WorkerHost;

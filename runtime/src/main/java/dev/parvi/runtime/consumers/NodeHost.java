@@ -1,5 +1,6 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.process.TurnHost;
