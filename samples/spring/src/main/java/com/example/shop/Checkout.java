@@ -28,8 +28,7 @@ public final class Checkout extends CheckoutProcess {
         // The second release has added this step, while purchases were waiting for their charges.
         if (process.isAfter("fraud-check")) process.step("fraud-check", key -> payments.screen(key, buyer));
 
-        process.onFailure(() -> process.step("refund", key -> payments.refund(id)));
-        process.step("charge", key -> payments.charge(key, id, buyer, cents));
+        process.step("charge", id, key -> payments.charge(key, id, buyer, cents), done -> payments.revoke(done.key()));
 
         var tickets = TicketClient.blocking(process);
         var issued = Issued.newBuilder().setConcert(order.getConcert()).setBuyer(buyer);

@@ -28,6 +28,11 @@ final class HttpPaymentProvider implements PaymentProvider {
     }
 
     @Override
+    public void revoke(String charge) {
+        post("/refunds", "revoke/" + charge, Map.of("charge", charge));
+    }
+
+    @Override
     public void refund(String purchase) {
         post("/refunds", "refund/" + purchase, Map.of("purchase", purchase));
     }

@@ -22,6 +22,8 @@ final class CheckoutTest implements PaymentProvider {
             Order.newBuilder().setConcert("jazz").setSeats(2).build();
 
     private final Map<String, Long> paid = new HashMap<>();
+    private final Map<String, String> purchasesByKey = new HashMap<>();
+    private final Set<String> revoked = new HashSet<>();
     private final Set<String> voided = new HashSet<>();
     private final InMemoryEntities entities = InMemoryEntities.of(Clock.systemUTC(), new Concert(), new Ticket())
             .with(new Checkout(this))
@@ -77,6 +79,17 @@ final class CheckoutTest implements PaymentProvider {
         assertPaidAndFree(Map.of(), 5);
     }
 
+    @Test
+    void a_charge_that_arrives_after_the_cancellation_is_refused() {
+        afterCharge = new IllegalStateException("no answer");
+        checkouts("ann").start("c1", TWO_SEATS);
+        checkouts("ann").cancel("c1");
+        afterCharge = null;
+        charge(purchasesByKey.keySet().iterator().next(), "c1", "ann", 5000);
+
+        assertPaidAndFree(Map.of(), 5);
+    }
+
     private CheckoutClient.BlockingCheckoutClient checkouts(String buyer) {
         return CheckoutClient.of(entities).as(buyer).blocking();
     }
@@ -94,8 +107,15 @@ final class CheckoutTest implements PaymentProvider {
 
     @Override
     public void charge(String key, String purchase, String buyer, long cents) {
-        paid.put(purchase, cents);
+        purchasesByKey.put(key, purchase);
+        if (!revoked.contains(key)) paid.put(purchase, cents);
         if (afterCharge != null) throw afterCharge;
+    }
+
+    @Override
+    public void revoke(String charge) {
+        revoked.add(charge);
+        paid.remove(purchasesByKey.get(charge));
     }
 
     @Override

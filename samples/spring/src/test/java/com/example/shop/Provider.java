@@ -18,6 +18,7 @@ final class Provider implements AutoCloseable {
     private final HttpServer server;
     private final Set<String> keys = new HashSet<>();
     private final Map<String, Long> paid = new HashMap<>();
+    private final Map<String, String> purchasesByKey = new HashMap<>();
     private int screenings;
     private boolean losesAnswers;
 
@@ -39,7 +40,12 @@ final class Provider implements AutoCloseable {
         var path = exchange.getRequestURI().getPath();
         var body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         if (path.equals("/charges") && field(body, "buyer").equals("broke")) return 402;
-        if (keys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"))) {
+        var key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
+        if (path.equals("/charges")) purchasesByKey.put(key, field(body, "purchase"));
+        if (key.startsWith("revoke/")) {
+            keys.add(field(body, "charge"));
+            paid.remove(purchasesByKey.get(field(body, "charge")));
+        } else if (keys.add(key)) {
             switch (path) {
                 case "/screenings" -> screenings++;
                 case "/charges" -> paid.merge(field(body, "purchase"), Long.valueOf(field(body, "cents")), Long::sum);
