@@ -221,8 +221,8 @@ public final class Aging {
             return CompletableFuture.completedFuture(false);
         }
         var hasTimers = new AtomicBoolean();
-        return remover.progress()
-                .read(entity, true, List.of(), copies)
+        return awaitParent(entity, copies)
+                .thenCompose(done -> remover.progress().read(entity, true, List.of(), copies))
                 .thenCompose(others -> {
                     require(entity, others.receiverOf(entity, last.revision()));
                     return Futures.inTurn(
@@ -232,6 +232,17 @@ public final class Aging {
                                     .thenAccept(timers -> hasTimers.compareAndSet(false, !timers.isEmpty())));
                 })
                 .thenApply(read -> !hasTimers.get());
+    }
+
+    /** The turn that has started a process may not have asked for its result yet. */
+    private CompletableFuture<Void> awaitParent(String entity, Copies copies) {
+        if (!setting.type().isProcess()) return Futures.done();
+        return read(firstOf(entity), 1)
+                .thenCompose(first -> Futures.inTurn(
+                        first.flatMap(Dependents::causeOf).stream().toList(),
+                        cause -> remover.progress()
+                                .read(entity, false, List.of(Dependents.readerOf(cause)), copies)
+                                .thenAccept(others -> require(entity, others.senderOf(first.orElseThrow())))));
     }
 
     private static void require(String entity, String obstacle) {
