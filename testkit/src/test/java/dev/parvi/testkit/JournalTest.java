@@ -160,7 +160,8 @@ final class JournalTest {
                 .isEqualTo(first);
         assertThat(others).map(Note::getText).doesNotHaveDuplicates();
         assertThat(others).map(Note::getAmount).doesNotHaveDuplicates();
-        assertThat(first.getText() + " " + first.getAmount()).isEqualTo("ae431616fe84c208a4cea16c17c3cbaa -3804018181760584699");
+        assertThat(first.getText() + " " + first.getAmount())
+                .isEqualTo("ae431616fe84c208a4cea16c17c3cbaa -3804018181760584699");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.parvi.runtime.consumers;
 
-import org.slf4j.event.Level;
 import dev.parvi.core.delivery.Activity;
 import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.delivery.WorkerHost;
@@ -16,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Writes what the deliveries of a consumer, or the turns of a process, report to the log, the metrics and the traces. */
 class DeliveryLines implements WorkerHost.Observer {

@@ -1,6 +1,5 @@
 package dev.parvi.runtime.consumers;
 
-import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.process.TurnHost;
@@ -9,6 +8,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EntitySnapshots;
+import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.sharding.MemberRoles;
 import java.time.Duration;

@@ -19,6 +19,7 @@ function Process({ name }) {
     <h1>${name}</h1>
     <${Problem} failure=${failure} />
     ${data && html`<p class=${data.held ? "unwell" : ""}>It ${data.detail}.</p>`}
+    ${data?.advice && html`<p class="help">${data.advice}</p>`}
     ${data && html`<${Table} caption="Timeline" heads=${["time", "what"]} rows=${rows} />`}
     <p class="help"><a href=${timelineLink(name, 1)}>Causes and effects of its start</a></p>
   `;

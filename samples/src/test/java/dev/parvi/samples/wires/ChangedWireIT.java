@@ -12,8 +12,10 @@ import dev.parvi.core.inspection.OpenWork;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
+import dev.parvi.entity.Rejection;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.process.ProcessContext;
+import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ProcessesCommand;
@@ -24,6 +26,7 @@ import dev.parvi.samples.bank.AccountHttpClient;
 import dev.parvi.samples.bank.DepositRequest;
 import dev.parvi.samples.bank.Deposited;
 import dev.parvi.samples.bank.GetRequest;
+import dev.parvi.samples.bank.WithdrawRequest;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -36,10 +39,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -194,6 +202,117 @@ final class ChangedWireIT {
     }
 
     @Test
+    void an_operator_tries_a_failed_compensation_again_or_leaves_it_out() {
+        for (var id : List.of("retried", "left-out")) {
+            begin(id, process -> {
+                process.onFailure(() -> pay(process, id + "-last"));
+                process.onFailure(() -> AccountClient.blocking(process)
+                        .withdraw(id, WithdrawRequest.newBuilder().setAmount(1).build()));
+                throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "sold out");
+            });
+            awaitHold(id, HoldReason.COMPENSATION_FAILED);
+            AccountHttpClient.of(parvi, id).deposit(one()).send();
+        }
+        run(new ProcessesCommand(), "wire/retried", "--retry");
+        run(new ProcessesCommand(), "wire/left-out", "--abandon");
+
+        assertThat(List.of(end("retried"), end("left-out"))).containsOnly(ProcessInfo.Status.REJECTED);
+        assertThat(Stream.of("retried", "retried-last", "left-out", "left-out-last")
+                        .map(ChangedWireIT::balance))
+                .containsExactly(0L, 1L, 1L, 1L);
+        assertThat(run(new ProcessesCommand(), "wire/retried")).contains("tried again: compensation 1");
+        assertThat(run(new ProcessesCommand(), "wire/left-out"))
+                .contains("abandoned: compensation 1 at the call Withdraw of account/left-out");
+    }
+
+    @Test
+    void an_operator_ends_a_process_whose_code_is_gone_and_the_timeline_says_what_was_left_out() {
+        Consumer<ProcessContext> first = process -> process.onFailure(() -> pay(process, "gone-first"));
+        begin(
+                "gone",
+                first.andThen(process -> process.onFailure(() -> pay(process, "gone-second")))
+                        .andThen(Release::awaitApproval));
+        WireHttpClient.of(parvi, "gone")
+                .get()
+                .until(ProcessInfo::hasWaitsUntil)
+                .within(WAIT_MAX)
+                .send();
+        IN_USE.functions.put("gone", first);
+        run(new ProcessesCommand(), "wire/gone", "--cancel");
+        awaitHold("gone", HoldReason.CODE_DIFFERS);
+        run(new ProcessesCommand(), "wire/gone", "--abandon");
+
+        assertThat(end("gone")).isEqualTo(ProcessInfo.Status.CANCELLED);
+        assertThat(List.of(balance("gone-first"), balance("gone-second"))).containsExactly(1L, 0L);
+        assertThat(run(new ProcessesCommand(), "wire/gone"))
+                .contains("abandoned: the function, and 1 of its compensations");
+    }
+
+    @Test
+    void a_rehearsal_finds_a_bug_in_a_compensation() {
+        begin("rehearsed", Release::awaitApproval);
+        WireHttpClient.of(parvi, "rehearsed")
+                .get()
+                .until(ProcessInfo::hasWaitsUntil)
+                .within(WAIT_MAX)
+                .send();
+        var next = new Release();
+        next.functions.put("rehearsed", process -> {
+            process.onFailure(() -> {
+                throw new IllegalStateException("a bug in the refund");
+            });
+            process.onFailure(() -> pay(process, "rehearsed"));
+            Release.awaitApproval(process);
+        });
+
+        assertThat(rehearse(next, "rehearsed")).singleElement().asString().contains("a bug in the refund");
+        assertThat(balance("rehearsed")).isZero();
+    }
+
+    @Test
+    void a_signal_does_not_wait_for_the_backlog_of_its_type() {
+        var provider = new CountDownLatch(1);
+        var backlog = IntStream.range(0, 300).mapToObj(n -> "backlog-" + n).toList();
+        var begun = new AtomicInteger();
+        begin("signalled", Release::awaitApproval);
+        var wire = WireHttpClient.of(parvi, "signalled");
+        wire.get().until(ProcessInfo::hasWaitsUntil).within(WAIT_MAX).send();
+        try {
+            for (var id : backlog)
+                begin(
+                        id,
+                        process -> process.step("charge", key -> {
+                            begun.incrementAndGet();
+                            provider.await();
+                        }));
+            wire.approve(Approval.getDefaultInstance()).send();
+
+            assertThat(end("signalled")).isEqualTo(ProcessInfo.Status.COMPLETED);
+            assertThat(begun).hasValueLessThan(backlog.size());
+        } finally {
+            provider.countDown();
+        }
+        backlog.forEach(ChangedWireIT::end);
+    }
+
+    @Test
+    @Tag("long")
+    void a_function_that_never_returns_is_held_and_can_be_cancelled() {
+        var never = new Semaphore(0);
+        begin("endless", process -> {
+            pay(process, "endless");
+            process.onFailure(() -> pay(process, "endless-refund"));
+            never.acquireUninterruptibly();
+        });
+        awaitHold("endless", HoldReason.ENDLESS_FUNCTION);
+        WireHttpClient.of(parvi, "endless").cancel().send();
+
+        assertThat(end("endless")).isEqualTo(ProcessInfo.Status.CANCELLED);
+        never.release(2);
+        assertThat(List.of(balance("endless"), balance("endless-refund"))).containsOnly(1L);
+    }
+
+    @Test
     void a_reset_adds_nothing_to_a_process_that_has_ended() {
         begin("ended", process -> pay(process, "ended"));
         end("ended");
@@ -259,6 +378,16 @@ final class ChangedWireIT {
     private static void begin(String id, Consumer<ProcessContext> function) {
         IN_USE.functions.put(id, function);
         WireHttpClient.of(parvi, id).start(wire("a", "b", 1)).send();
+    }
+
+    private static void awaitHold(String id, HoldReason reason) {
+        WireHttpClient.of(parvi, id)
+                .get()
+                .until(info -> info.getHeld() == reason)
+                .within(WAIT_MAX)
+                .send();
+        await().atMost(WAIT_MAX)
+                .until(() -> run(new ProcessesCommand(), "wire/" + id).contains("--abandon"));
     }
 
     private static ProcessInfo.Status end(String id) {

@@ -35,6 +35,8 @@ final class RestoredWiresIT {
     private static final String REQUEST = "{\"from\":\"a\",\"to\":\"b\",\"amount\":\"1\"}";
     private static final String PAUSED = "--set=parvi.node.consumers=off";
 
+    private static volatile String chargeKey = "";
+
     @TempDir
     Path folder;
 
@@ -53,7 +55,10 @@ final class RestoredWiresIT {
                 default -> {
                     AccountClient.blocking(process).get("a", GetRequest.getDefaultInstance());
                     process.sleep(Duration.ofMillis(1));
-                    process.step("charge", String.class, key -> "receipt");
+                    process.step("charge", String.class, key -> {
+                        chargeKey = key;
+                        return "receipt";
+                    });
                 }
             }
             return WireResult.getDefaultInstance();
@@ -75,8 +80,8 @@ final class RestoredWiresIT {
                         "lost ",
                         "wire/w ",
                         REQUEST,
-                        "lost: step charge with the key wire/w/1/charge returned \"receipt\"")
-                .doesNotContain(".Advance");
+                        "lost: step charge with the key " + chargeKey + " returned \"receipt\"")
+                .doesNotContain(".Record");
 
         try (var restored = start("new")) {
             run(restored, "w", "other");

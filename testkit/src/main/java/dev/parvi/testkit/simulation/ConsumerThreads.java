@@ -24,7 +24,7 @@ final class ConsumerThreads {
 
     void run(Runnable code) {
         // A thread of a crashed node that starts further code would wait for itself.
-if (!mayBlock || Thread.currentThread() instanceof ConsumerThread) {
+        if (!mayBlock || Thread.currentThread() instanceof ConsumerThread) {
             code.run();
             return;
         }
