@@ -176,11 +176,16 @@ public final class ResultValues {
         var prototype = (Message) type.getMethod("getDefaultInstance").invoke(null);
         var declared = prototype.getDescriptorForType();
         if (parts.size() != 2 || !StoredNames.of(declared).contains(parts.get(0).getStringValue())) throw unfit(type);
-        var fault = StoredShape.faultOf(note(value, SHAPE), declared);
-        if (!fault.isEmpty()) throw new IllegalArgumentException(fault);
-        return MessageBytes.parse(
+        requireNoFault(StoredShape.faultOf(note(value, SHAPE), declared));
+        var message = MessageBytes.parse(
                 prototype,
                 ByteString.copyFrom(Base64.getDecoder().decode(parts.get(1).getStringValue())));
+        requireNoFault(StoredShape.faultIn(message));
+        return message;
+    }
+
+    private static void requireNoFault(String fault) {
+        if (!fault.isEmpty()) throw new IllegalArgumentException(fault);
     }
 
     private static Object decodeCollection(Value value, Type type) {

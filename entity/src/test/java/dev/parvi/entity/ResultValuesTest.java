@@ -179,6 +179,9 @@ class ResultValuesTest {
                 empty.toBuilder().setField(before.getFields().get(0), 1.5).build()));
 
         assertThatThrownBy(() -> readAs(stored, Amounts.class)).hasMessageContainingAll("amount of", "was double");
+        var released = DiscardUnknownFieldsParser.wrap(Value.parser()).parseFrom(ResultValues.encodeResult(stored));
+        assertThatThrownBy(() -> ResultValues.decode(released, Amounts.class))
+                .hasMessageContainingAll("amount of", "another type");
     }
 
     @Test

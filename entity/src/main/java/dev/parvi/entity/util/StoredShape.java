@@ -26,10 +26,10 @@ public final class StoredShape {
     private static final Map<Descriptor, EventSchema> SCHEMAS = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** A field of a message, or a value of an enum. */
-    private record Member(String type, int number) {}
+    private record Numbered(String type, int number) {}
 
-    private final Set<Member> used = new HashSet<>();
-    private final Set<Member> defaulted = new HashSet<>();
+    private final Set<Numbered> used = new HashSet<>();
+    private final Set<Numbered> defaulted = new HashSet<>();
 
     private StoredShape() {}
 
@@ -51,6 +51,31 @@ public final class StoredShape {
         }
     }
 
+    /** Like {@link #faultOf}, for a message that was stored without a shape. Finds only values that the parser could not assign to their fields. */
+    public static String faultIn(Message parsed) {
+        var type = parsed.getDescriptorForType();
+        for (var field : type.getFields()) {
+            var unknown = parsed.getUnknownFields();
+            // The parser also leaves unknown values of a closed enum there.
+            var isEnumValue = field.getType() == FieldDescriptor.Type.ENUM
+                    && !unknown.getField(field.getNumber()).getVarintList().isEmpty();
+            if (unknown.hasField(field.getNumber()) && !isEnumValue)
+                return field.getName() + " of " + type.getFullName() + " was stored with another type";
+            if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE
+                    || !field.isRepeated() && !parsed.hasField(field)) continue;
+            for (var nested : valuesOf(parsed, field)) {
+                var fault = faultIn((Message) nested);
+                if (!fault.isEmpty()) return fault;
+            }
+        }
+        return "";
+    }
+
+    private static List<?> valuesOf(Message message, FieldDescriptor field) {
+        var content = message.getField(field);
+        return content instanceof List<?> list ? list : List.of(content);
+    }
+
     private static EventSchema schemaOf(Descriptor message) {
         return SCHEMAS.computeIfAbsent(message, any -> EventSchemas.of("", message));
     }
@@ -59,14 +84,13 @@ public final class StoredShape {
         for (var field : message.getDescriptorForType().getFields()) {
             var isSet = field.isRepeated() ? message.getRepeatedFieldCount(field) > 0 : message.hasField(field);
             if (!isSet && !hasDeclaredDefault(field)) continue;
-            var member = new Member(field.getContainingType().getFullName(), field.getNumber());
+            var member = new Numbered(field.getContainingType().getFullName(), field.getNumber());
             used.add(member);
             if (!isSet) defaulted.add(member);
-            var content = message.getField(field);
-            for (var value : content instanceof List<?> list ? list : List.of(content)) {
+            for (var value : valuesOf(message, field)) {
                 if (value instanceof Message nested) collect(nested);
                 if (value instanceof EnumValueDescriptor constant)
-                    used.add(new Member(constant.getType().getFullName(), constant.getNumber()));
+                    used.add(new Numbered(constant.getType().getFullName(), constant.getNumber()));
             }
         }
     }
@@ -83,7 +107,7 @@ public final class StoredShape {
         for (var type : schema.getTypesList()) {
             var selected = SchemaType.newBuilder();
             for (var field : type.getFieldsList()) {
-                var member = new Member(type.getName(), field.getNumber());
+                var member = new Numbered(type.getName(), field.getNumber());
                 if (!used.contains(member)) continue;
                 var copy = field.toBuilder().setType(alias(aliases, field.getType()));
                 // A oneof of its own says that the field does not depend on the first value of its enum.
