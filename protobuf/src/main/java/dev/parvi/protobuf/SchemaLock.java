@@ -61,10 +61,13 @@ final class SchemaLock {
         var own = entities.stream()
                 .filter(entity -> entity.service().getFile().equals(file))
                 .toList();
+        var replies = merge(StoredData.REPLIES, locked.getRepliesList(), own);
+        // Only processes store the replies of queries.
+        if (entities.stream().anyMatch(EntityModel::isProcess)) replies = merge(StoredData.MESSAGES, replies, own);
         return LockFile.newBuilder()
                 .addAllSchemas(merge(StoredData.STATES, merge(StoredData.EVENTS, locked.getSchemasList(), own), own))
                 .addAllRequests(merge(StoredData.REQUESTS, locked.getRequestsList(), own))
-                .addAllReplies(merge(StoredData.REPLIES, locked.getRepliesList(), own))
+                .addAllReplies(replies)
                 .addAllConsumers(locked.getConsumersList())
                 .build();
     }
@@ -74,13 +77,14 @@ final class SchemaLock {
         var locked = new LinkedHashMap<String, EventSchema>();
         for (var schema : schemas) locked.put(schema.getEntityType(), schema);
         for (var entity : entities) {
-            if (entity.isProcess() && (data == StoredData.EVENTS || data == StoredData.STATES)) continue;
+            if (entity.isProcess() && data != StoredData.REQUESTS && data != StoredData.REPLIES) continue;
             var declared =
                     switch (data) {
                         case EVENTS -> EventSchemas.of(entity.typeName(), entity.event());
                         case STATES -> EventSchemas.ofState(entity.typeName(), entity.state());
                         case REQUESTS -> EventSchemas.ofRequests(entity.typeName(), entity.service());
-                        case REPLIES, MESSAGES -> EventSchemas.ofReplies(entity.typeName(), entity.service());
+                        case MESSAGES -> EventSchemas.ofQueries(entity.typeName(), entity.service());
+                        case REPLIES -> EventSchemas.ofReplies(entity.typeName(), entity.service());
                     };
             var name = declared.getEntityType();
             if (data == StoredData.STATES && !Retention.of(entity.service()).isDeclared() && !locked.containsKey(name))

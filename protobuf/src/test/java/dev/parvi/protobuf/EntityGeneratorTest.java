@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
 import com.google.protobuf.compiler.PluginProtos.CodeGeneratorRequest;
 import com.google.protobuf.compiler.PluginProtos.CodeGeneratorResponse;
 import java.io.IOException;
@@ -281,6 +282,43 @@ final class EntityGeneratorTest {
         assertThat(generateParts(known, "lock=" + folder, "mistakes/good.proto").getError())
                 .contains("days of mistakes.common." + message + " has the number 1, which belongs to cents in stored "
                         + data);
+    }
+
+    @Test
+    void a_lock_file_guards_the_replies_of_queries_only_beside_a_process(@TempDir Path folder) throws IOException {
+        var lock = Files.createFile(
+                Files.createDirectory(folder.resolve("mistakes")).resolve("good.proto.lock"));
+        var known = new HashMap<>(descriptors());
+        var good = requireNonNull(known.get("mistakes/good.proto")).toBuilder();
+        var rpc = good.getService(0).getMethod(0);
+        var field = good.addMessageTypeBuilder()
+                .setName("Price")
+                .addFieldBuilder()
+                .setName("cents")
+                .setNumber(1);
+        good.getServiceBuilder(0)
+                .getMethodBuilder(0)
+                .setOutputType(".mistakes.good.Price")
+                .getOptionsBuilder()
+                .setIdempotencyLevel(IdempotencyLevel.NO_SIDE_EFFECTS);
+        Function<FieldDescriptorProto.Type, String> errorWithType = type -> {
+            field.setType(type);
+            known.put(good.getName(), good.build());
+            return generateParts(known, "lock=" + folder, good.getName()).getError();
+        };
+        assertThat(errorWithType.apply(FieldDescriptorProto.Type.TYPE_STRING)).isEmpty();
+        assertThat(lock).content().doesNotContain("cents");
+
+        good.addServiceBuilder()
+                .setName("Pay")
+                .addMethod(rpc.toBuilder().setName("Run"))
+                .getOptionsBuilder()
+                .setExtension(
+                        OptionsProto.process,
+                        ProcessOptions.newBuilder().setKeep("1d").build());
+        assertThat(errorWithType.apply(FieldDescriptorProto.Type.TYPE_INT64)).isEmpty();
+        assertThat(errorWithType.apply(FieldDescriptorProto.Type.TYPE_DOUBLE))
+                .contains("cents of mistakes.good.Price was int64 and is now double");
     }
 
     @Test

@@ -5,7 +5,9 @@ import static dev.parvi.protobuf.schema.StoredData.REQUESTS;
 
 import dev.parvi.core.schema.SchemaCheck.Problem;
 import dev.parvi.entity.EntityType;
+import dev.parvi.entity.util.StoredShape;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.protobuf.CommandEnvelope;
 import dev.parvi.protobuf.DeclaredConsumer;
@@ -25,9 +27,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
- * One comparison of the scheduled commands and the outcomes in a store with the rpcs of a release. Blocks until the store responds; throws
+ * One comparison of the scheduled commands, outcomes and processes in a store with the rpcs of a release. Blocks until the store responds; throws
  * {@link UnusableStore} if it fails.
  */
 public final class RpcCheck {
@@ -98,7 +101,55 @@ public final class RpcCheck {
                         (change, outcome) -> change.rpc().equals(outcome.getMethod()),
                         max));
         }
+        if (problems.size() < max)
+            for (var found : ofProcesses(compared, max, undeclaredMax))
+                if (problems.stream().noneMatch(known -> known.what().equals(found.what()))) problems.add(found);
         return problems;
+    }
+
+    private List<Problem> ofProcesses(Collection<EntityType<?, ?>> compared, int max, Duration undeclaredMax) {
+        var ofRequests = new HashMap<String, List<SchemaChange>>();
+        var ofReplies = new HashMap<String, List<SchemaChange>>();
+        var undeclared = new HashMap<String, EntityType<?, ?>>();
+        for (var type : compared) {
+            ofReplies.put(type.name(), replies.changesWithQueries(type));
+            if (type.isProcess())
+                // A signal whose rpc is removed is never read.
+                ofRequests.put(
+                        type.name(),
+                        requests.changes(type).stream()
+                                .filter(change -> type.method(change.rpc()) != null)
+                                .toList());
+            else if (replies.stored.containsKey(type.name())
+                    && !replies.stored.containsKey(EventSchemas.nameOfQueries(type.name())))
+                undeclared.put(type.name(), type);
+        }
+        var isUnchanged = Stream.concat(ofRequests.values().stream(), ofReplies.values().stream())
+                .allMatch(List::isEmpty);
+        if (isUnchanged && undeclared.isEmpty()) return List.of();
+        var scan = new ProcessScan(store, types, kept -> {
+            var type = undeclared.get(kept.entityType());
+            var rpc = type == null ? null : type.method(kept.rpc());
+            return rpc != null && rpc.isQuery()
+                    ? unreadableReply(rpc, kept)
+                    : (kept.data() == REQUESTS ? ofRequests : ofReplies)
+                            .getOrDefault(kept.entityType(), List.of()).stream()
+                                    .filter(change -> change.concerns().test(kept.rpc(), kept.bytes()))
+                                    .map(SchemaChange::toString)
+                                    .toList();
+        });
+        return scan.search(max, isUnchanged ? undeclaredMax : EventScan.UNLIMITED);
+    }
+
+    /** This needs no schema of the release that stored the reply, but numbers that have changed their meaning look valid. */
+    private static List<String> unreadableReply(EntityType.Method query, ProcessScan.Kept kept) {
+        var declared = query.reply().getDescriptorForType();
+        var reply = StoredEvents.parsed(query.reply(), kept.bytes());
+        var fault = reply == null ? declared.getFullName() + " cannot be parsed" : StoredShape.faultIn(reply);
+        return fault.isEmpty()
+                ? List.of()
+                : List.of(declared.getFile().getName() + ": " + fault
+                        + "; restore it, and add a field with a new number");
     }
 
     private List<Problem> ofTimers(Collection<EntityType<?, ?>> compared, int max, Duration undeclaredMax) {
@@ -162,22 +213,40 @@ public final class RpcCheck {
         Schemas(StoredData data, List<EventSchema> schemas, Collection<EntityType<?, ?>> inUse) {
             this.data = data;
             schemas.forEach(schema -> stored.put(schema.getEntityType(), schema));
-            inUse.forEach(type -> stored.putIfAbsent(type.name(), declared(type)));
+            inUse.stream()
+                    .flatMap(this::withQueries)
+                    .forEach(schema -> stored.putIfAbsent(schema.getEntityType(), schema));
         }
 
         List<SchemaChange> changes(EntityType<?, ?> type) {
-            return compare(type).changesAtStart();
+            return compare(declared(type)).changesAtStart();
+        }
+
+        List<SchemaChange> changesWithQueries(EntityType<?, ?> type) {
+            return withQueries(type)
+                    .flatMap(schema -> compare(schema).changesAtStart().stream())
+                    .toList();
         }
 
         Collection<EventSchema> merged() {
             var next = new TreeMap<>(stored);
-            types.forEach(type -> next.put(type.name(), compare(type).mergedAtStart()));
+            types.stream()
+                    .flatMap(this::withQueries)
+                    .forEach(schema ->
+                            next.put(schema.getEntityType(), compare(schema).mergedAtStart()));
             return next.values();
         }
 
-        private SchemaComparison compare(EntityType<?, ?> type) {
+        private SchemaComparison compare(EventSchema declared) {
             return SchemaComparison.of(
-                    data, stored.getOrDefault(type.name(), EventSchema.getDefaultInstance()), declared(type));
+                    data, stored.getOrDefault(declared.getEntityType(), EventSchema.getDefaultInstance()), declared);
+        }
+
+        /** The only query of a process replies with a message of Parvi. */
+        private Stream<EventSchema> withQueries(EntityType<?, ?> type) {
+            return data == REQUESTS || type.isProcess()
+                    ? Stream.of(declared(type))
+                    : Stream.of(declared(type), EventSchemas.ofQueries(type.name(), type.service()));
         }
 
         private EventSchema declared(EntityType<?, ?> type) {

@@ -6,7 +6,7 @@
  * matters if a stored event has the changed field, so these events are searched. The search has a time limit only at the start of a node, for
  * events of a release that recorded no schemas.
  *
- * <p>In the same way, {@code .rpcs} has the requests and replies of commands, which timers and outcomes contain, and {@code .consumers} has the
+ * <p>In the same way, {@code .rpcs} has the requests and replies that timers, outcomes and processes contain, and {@code .consumers} has the
  * names of consumers. They are separate entities, because earlier releases store {@code .schema} again without the fields that they do not know.
  *
  * <p>During a rolling update, and after a rollback, a node of the earlier release may start again. It is recognised by the digest of its

@@ -81,22 +81,37 @@ public final class EventSchemas {
 
     /** Returns the declaration of the requests of all commands. */
     public static EventSchema ofRequests(String entityType, ServiceDescriptor service) {
-        return of(entityType, service, MethodDescriptor::getInputType);
+        return of(entityType, service, false, MethodDescriptor::getInputType);
     }
 
     /** Returns the declaration of the replies of all commands. */
     public static EventSchema ofReplies(String entityType, ServiceDescriptor service) {
-        return of(entityType, service, MethodDescriptor::getOutputType);
+        return of(entityType, service, false, MethodDescriptor::getOutputType);
+    }
+
+    /**
+     * Returns the declaration of the replies of all queries, which only processes store. It stands beside the replies of commands, under a name
+     * that no entity type can have, because earlier releases keep such entries.
+     */
+    public static EventSchema ofQueries(String entityType, ServiceDescriptor service) {
+        return of(nameOfQueries(entityType), service, true, MethodDescriptor::getOutputType);
+    }
+
+    public static String nameOfQueries(String entityType) {
+        return entityType + ".queries";
     }
 
     private static EventSchema of(
-            String entityType, ServiceDescriptor service, Function<MethodDescriptor, Descriptor> message) {
+            String entityType,
+            ServiceDescriptor service,
+            boolean ofQueries,
+            Function<MethodDescriptor, Descriptor> message) {
         var schemas = new EventSchemas(Map.of());
         var rpcs = SchemaType.newBuilder()
                 .setName(service.getFullName())
                 .setFile(service.getFile().getName());
         for (var rpc : service.getMethods()) {
-            if (rpc.getOptions().getIdempotencyLevel() == IdempotencyLevel.NO_SIDE_EFFECTS) continue;
+            if ((rpc.getOptions().getIdempotencyLevel() == IdempotencyLevel.NO_SIDE_EFFECTS) != ofQueries) continue;
             schemas.add(message.apply(rpc));
             rpcs.addFields(SchemaField.newBuilder()
                     .addNames(rpc.getName())

@@ -12,8 +12,11 @@ import java.util.stream.Stream;
 /** Compiles a {@code .proto} file as the build of a project does, in the JVM of the test. */
 public final class ProtoBuild {
     private static final Path PROTOC = Path.of("target", "protobuf-maven-plugin");
-    private static final List<String> IMPORTS =
-            List.of("parvi/v1/options.proto", "google/protobuf/descriptor.proto", "google/protobuf/timestamp.proto");
+    private static final List<String> IMPORTS = List.of(
+            "parvi/v1/options.proto",
+            "google/protobuf/descriptor.proto",
+            "google/protobuf/empty.proto",
+            "google/protobuf/timestamp.proto");
 
     private ProtoBuild() {}
 

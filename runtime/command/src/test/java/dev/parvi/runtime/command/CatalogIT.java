@@ -461,7 +461,7 @@ class CatalogIT {
                 .toString();
     }
 
-    private static EventStore open(Path file) {
+    static EventStore open(Path file) {
         return EventStore.open(StoreSettings.config("store = \"sqlite:" + file + "\""));
     }
 
