@@ -266,9 +266,11 @@ final class CallJournal {
     <M extends Message> M read(M prototype, ProcessCall call) {
         var fault = StoredShape.faultOf(call.getShape(), prototype.getDescriptorForType());
         try {
-            if (fault.isEmpty()) return MessageBytes.parse(prototype, call.getValue());
+            var message = MessageBytes.parse(prototype, call.getValue());
+            if (call.getShape().isEmpty()) fault = StoredShape.faultIn(message);
+            if (fault.isEmpty()) return message;
         } catch (InvalidProtocolBufferException unfit) {
-            fault = String.valueOf(unfit.getMessage());
+            if (fault.isEmpty()) fault = String.valueOf(unfit.getMessage());
         }
         throw guard.differ("it cannot read the message of " + Calls.describe(call) + ": " + fault);
     }
