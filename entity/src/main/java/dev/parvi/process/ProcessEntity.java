@@ -51,6 +51,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
     @Override
     protected final Effect<?> decide(
             EntityType.Method method, ProcessState state, Message request, CommandContext context) {
+        if (method.name().equals(".Progress")) return reply(progress(state, context.entityId()));
         if (state.getStatus() == Status.STATUS_UNSPECIFIED && !type().isRun(method))
             return reject(
                     Code.NOT_FOUND,
@@ -59,7 +60,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
         try {
             return switch (method.name()) {
                 case ProcessService.GET -> reply(info(state));
-                case ".Progress" -> reply(progress(state, context.entityId()));
+
                 case ".Inquire" -> reply(interest(state, ((StringValue) request).getValue()));
                 case ".Forget" ->
                     persist(ProcessEvent.newBuilder()
@@ -110,6 +111,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                 .setRunning(isOpen && owner.isRunning(new EntityName(type().name(), id).text(), state))
                 .setCancelRequested(state.getCancelRequested())
                 .setHeld(state.hasHold())
+                .setAbandons(!state.getJournaled() && state.getInterventionsCount() > 0)
                 .setChild(awaited.getKind() == Kind.PROCESS ? awaited.getName() : "")
                 .build();
     }

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -179,6 +180,33 @@ final class JournalTest {
     }
 
     @Test
+    void calls_at_once_keep_the_order_of_their_compensations_when_their_items_get_another_order() {
+        Function<List<String>, Consumer<ProcessContext>> reserve = ids -> process -> {
+            process.all(
+                    ids,
+                    id -> JarClient.of(process)
+                            .add(id, note("", 1))
+                            .thenRun(() -> process.onFailure(() -> process.step("undo", id, key -> log.add(id)))));
+            process.sleep(ofDays(1));
+        };
+        start("e", reserve.apply(List.of("a", "b")));
+        release(reserve.apply(List.of("b", "a")));
+        errands.cancel("e");
+
+        assertThat(log).containsExactly("b", "a");
+    }
+
+    @Test
+    void a_cancellation_does_not_let_a_function_complete_without_the_call_behind_its_marker() {
+        start("e", process -> {
+            ErrandClient.blocking(process).cancel("e");
+            if (process.isAfter("fee")) add(process, "fee", 1);
+        });
+
+        assertThat(errands.get("e").getStatus()).isEqualTo(Status.CANCELLED);
+    }
+
+    @Test
     void a_step_can_reject() {
         start(
                 "e",
@@ -233,10 +261,10 @@ final class JournalTest {
 
         assertThatThrownBy(() -> start("wrong", process -> {
                     var jars = JarClient.of(process);
-                    var sum = new AtomicLong();
+                    var sum = new AtomicReference<>(NOTHING);
                     process.forEach(
                             jars.list().where("amount", 2),
-                            id -> jars.add(id, note("", 1)).thenRun(sum::incrementAndGet));
+                            id -> jars.add(id, note("", 1)).thenAccept(sum::set));
                 }))
                 .hasMessageContaining("process.collect");
 

@@ -44,6 +44,7 @@ final class CallJournal {
     private final CallList calls;
     private CallList visits;
     private boolean isVisiting;
+    private boolean assumesWait;
     private final Deque<Runnable> compensations = new ArrayDeque<>();
     private final ProcessRecord.Builder unstored = ProcessRecord.newBuilder();
     private final ProcessWrite.Builder next = ProcessWrite.newBuilder().setNextTurn(true);
@@ -91,7 +92,9 @@ final class CallJournal {
     ProcessCall repeat(ProcessCall.Builder asked) {
         var call = list().find(asked.build());
         if (call == null) return null;
-        if (!start.wasForced() && state.getJournaled() && !list().isNext(call)) requireMet("");
+        if (!start.wasForced() && state.getJournaled() && !list().isNext(call))
+            throw guard.differ("the process leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
+                    + ", or has its calls in another order");
         var difference = differenceOf(call, asked);
         if (!difference.isEmpty() && !start.isForced()) throw guard.differ(difference);
         list().meet(call);
@@ -167,7 +170,15 @@ final class CallJournal {
 
     /** Returns whether earlier code may have passed the place at which the function is. */
     boolean isReplaying() {
-        return calls.firstUnmet() != null || isClosed() || isCancelled();
+        if (calls.firstUnmet() != null || isClosed()) return true;
+        // The earlier form has no record of a cancelled wait, which may follow this place.
+        assumesWait = isCancelled() && state.getName().isEmpty();
+        return assumesWait;
+    }
+
+    /** Returns whether the compensations follow even if the function returns. */
+    boolean mustNotComplete() {
+        return isClosed() || assumesWait;
     }
 
     /** @param what the call that the code makes in place of a recorded one, if any */
@@ -272,7 +283,7 @@ final class CallJournal {
         } catch (InvalidProtocolBufferException unfit) {
             if (fault.isEmpty()) fault = String.valueOf(unfit.getMessage());
         }
-        throw guard.differ("it cannot read the message of " + Calls.describe(call) + ": " + fault);
+        throw guard.differ("it cannot read the message of " + Calls.describe(call) + ", even with --force: " + fault);
     }
 
     /** Lets the following calls have any order. */
@@ -302,6 +313,9 @@ final class CallJournal {
     ProcessFailure fail(ProcessFailure.Builder now) {
         var missing = calls.firstUnmet();
         if (missing != null && !missing.getCompensates()) requireMet("");
+        if (calls.hasOutstanding() && missingCompensations() > 0 && !isAbandoned())
+            throw guard.differ("the function ends before it has registered " + missingCompensations()
+                    + " of its compensations, which --force cannot change");
         now.setCompensations(compensations.size());
         var failure = state.hasFailure() ? state.getFailure().toBuilder() : now;
         if (failure.getCompensations() != now.getCompensations() && !start.isForced() && !isAbandoned())
@@ -325,9 +339,21 @@ final class CallJournal {
         return compensations.poll();
     }
 
-    /** Accepts that the code has not made the remaining calls of a part that an operator has abandoned. */
+    /** Accepts that an abandoned part lacks recorded calls, if the operator has seen that. Otherwise another compensation may have taken its number. */
     void excusePart() {
-        calls.excuse(call -> part == 0 ? !call.getCompensates() : call.getPart() <= part || compensations.isEmpty());
+        if (lacksCalls()
+                && state.getInterventionsList().stream()
+                        .noneMatch(each -> each.getPart() == part && each.getLacksCalls())) requireMet("");
+        calls.excuse(this::isOfPart);
+    }
+
+    boolean lacksCalls() {
+        var missing = calls.firstUnmet();
+        return missing != null && isOfPart(missing);
+    }
+
+    private boolean isOfPart(ProcessCall call) {
+        return part == 0 ? !call.getCompensates() : call.getPart() <= part || compensations.isEmpty();
     }
 
     /** Notes the calls that an operator can try again if this failure ends a compensation. */
@@ -345,11 +371,17 @@ final class CallJournal {
                 .toList();
     }
 
-    /** Returns the commands of the current part that may have taken effect without a recorded outcome. */
-    List<ProcessCall> openCommands() {
+    /** Returns the commands and the fan-out of the current part that may have taken effect without a recorded outcome. */
+    List<ProcessCall> openEffects() {
         return Stream.concat(calls.all().stream(), visits.all().stream())
-                .filter(call ->
-                        Calls.isOpen(call) && call.getNumber() > 0 && call.getPart() == part && !call.getOptional())
+                .filter(call -> Calls.isOpen(call)
+                        && (call.getNumber() > 0
+                                || call.hasFanOut()
+                                        && call.getFanOut().getVisited()
+                                                        + visits.all().size()
+                                                > 0)
+                        && call.getPart() == part
+                        && !call.getOptional())
                 .toList();
     }
 

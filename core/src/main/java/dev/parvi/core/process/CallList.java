@@ -108,7 +108,9 @@ final class CallList {
 
     /** Forgets the last answers and markers of a part if nothing has followed from them, so that the next attempt gets new ones. */
     void dropUnstored(int part) {
-        while (calls.size() > stored && calls.get(calls.size() - 1).getPart() == part) {
+        while (calls.size() > stored
+                && calls.get(calls.size() - 1).getPart() == part
+                && calls.get(calls.size() - 1).getKind() != ProcessCall.Kind.FAN_OUT) {
             calls.remove(calls.size() - 1);
             changed.clear(calls.size());
         }

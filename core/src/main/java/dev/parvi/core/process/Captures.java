@@ -78,17 +78,16 @@ final class Captures {
         if (value == null
                 || value instanceof DurableProcess
                 || value instanceof EntityClient
-                || value instanceof Message
                 || value instanceof Random) return 0;
-        if (value instanceof Number
-                || value instanceof CharSequence
-                || value instanceof Boolean
-                || value instanceof AtomicBoolean)
-            return depth == DEPTH_MAX - 1 && !plain(value, 0).isEmpty()
-                    ? 0
-                    : value.toString().hashCode();
+        var plain = value instanceof Record ? "" : plain(value, 0);
+        if (!plain.isEmpty()) return depth == DEPTH_MAX - 1 ? 0 : plain.hashCode();
+        if (value instanceof Number || value instanceof CharSequence || value instanceof AtomicBoolean)
+            return value.toString().hashCode();
+        // Visits may reuse a builder for their requests, so only its lists count.
         if (value instanceof Message.Builder builder)
-            return OutcomeRecords.digest(builder.buildPartial()).hashCode();
+            return builder.getAllFields().values().stream()
+                    .mapToLong(field -> field instanceof List<?> list ? list.size() : 0)
+                    .sum();
         if (depth == 0) return 0;
         try {
             var elements = elementsOf(value);

@@ -4,6 +4,7 @@ import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.HoldReason;
@@ -20,15 +21,24 @@ final class CommandRetries {
 
     /** Fails with {@link Withheld} if the command gets no final outcome. */
     static CompletableFuture<CommandOutcome> ask(TurnHost host, EntityCommand command) {
-        return ask(host, command, 1, host.tick().after(REPEATED_FOR));
+        return ask(host, command, Long.MIN_VALUE);
+    }
+
+    /** Also repeats a query whose reply is from before this revision. */
+    static CompletableFuture<CommandOutcome> ask(TurnHost host, EntityCommand command, long revisionMin) {
+        return ask(host, command, revisionMin, 1, host.tick().after(REPEATED_FOR));
     }
 
     private static CompletableFuture<CommandOutcome> ask(
-            TurnHost host, EntityCommand command, int attempt, long until) {
+            TurnHost host, EntityCommand command, long revisionMin, int attempt, long until) {
         var deadline = Instant.ofEpochMilli(host.tick().millis()).plus(RetryPolicy.ATTEMPT_MAX);
         return host.client()
                 .ask(command.withDeadline(deadline))
                 .exceptionally(failure -> new OutcomeUnknown(failure.toString()))
+                .thenApply(
+                        outcome -> outcome instanceof CommandOutcome.Completed reply && reply.revision() < revisionMin
+                                ? new NotServing("the owner lacks an event")
+                                : outcome)
                 .thenCompose(outcome -> {
                     var verdict = RetryPolicy.of(command, outcome);
                     if (verdict == RetryPolicy.Verdict.FINAL) return CompletableFuture.completedFuture(outcome);
@@ -36,7 +46,7 @@ final class CommandRetries {
                         throw noOutcome(command, String.valueOf(((Throwable) outcome).getMessage()));
                     var pause = new CompletableFuture<Void>();
                     host.after(RetryPolicy.pause(attempt), () -> pause.complete(null));
-                    return pause.thenCompose(over -> ask(host, command, attempt + 1, until));
+                    return pause.thenCompose(over -> ask(host, command, revisionMin, attempt + 1, until));
                 });
     }
 

@@ -16,6 +16,7 @@ import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessProgress;
 import dev.parvi.protobuf.ProcessTurn;
 import dev.parvi.protobuf.ProcessWrite;
 import dev.parvi.protobuf.schema.ProcessService;
@@ -31,12 +32,30 @@ import java.util.function.Function;
  * Runs a turn in the earlier form, as the delivery of its event. Release {@code f717678} may have begun the turn, or may repeat it, so the commands,
  * their order and the end of the turn must stay as they are.
  */
-record DeliveryEffects(TurnRunner.Start start, DeliveryContext context) implements TurnEffects {
+final class DeliveryEffects implements TurnEffects {
     private static final int BYTES_USUAL = 64 << 10;
     private static final int BYTES_MAX = 512 << 10;
 
+    private final TurnRunner.Start start;
+    private final DeliveryContext context;
+
+    /** Only the delivery has the record of a fan-out under way. */
+    private boolean hasVisited;
+
+    /** The number of records with which an abandoned turn is written to the journal, or -1. */
+    private int records = -1;
+
+    DeliveryEffects(TurnRunner.Start start, DeliveryContext context) {
+        this.start = start;
+        this.context = context;
+    }
+
     @Override
     public long write(ProcessWrite.Builder write) {
+        if (records >= 0)
+            return new JournalEffects(start, context.sender().activity(), false)
+                    .from(records)
+                    .write(write);
         var turn = ProcessTurn.newBuilder().setNumber(start.state().getTurn());
         for (var call : write.getRecord().getCallsList()) {
             if (call.getPlace() < start.state().getCallsCount()) {
@@ -103,6 +122,7 @@ record DeliveryEffects(TurnRunner.Start start, DeliveryContext context) implemen
             ListQuery.Request list,
             Function<String, ? extends CompletableFuture<?>> visit,
             Consumer<String> onProgress) {
+        hasVisited = true;
         var unused = FanOut.run(context, list, visit, onProgress);
     }
 
@@ -133,8 +153,21 @@ record DeliveryEffects(TurnRunner.Start start, DeliveryContext context) implemen
     public boolean handsOver(Throwable failure) {
         var reason = Withheld.reasonOf(failure);
         return start.host().writesJournal()
+                && !hasVisited
                 && !context.end().isDone()
                 && reason != HoldReason.NO_OUTCOME
                 && reason != HoldReason.LIMIT_REACHED;
+    }
+
+    /** Code that differs has not repeated all effects of the turn, so the journal would lack some. */
+    @Override
+    public boolean beginAbandonment(Throwable failure) {
+        var host = start.host();
+        if (!host.writesJournal() || Withheld.reasonOf(failure) == HoldReason.CODE_DIFFERS) return false;
+        var progress = (ProcessProgress)
+                host.await(TurnWatch.progressOf(start.process().type(), context))
+                        .reply();
+        if (progress.getAbandons()) records = progress.getRecords();
+        return progress.getAbandons();
     }
 }

@@ -49,7 +49,7 @@ final class FunctionGuard {
         }
         var endless = new Withheld(
                 HoldReason.ENDLESS_FUNCTION,
-                "the function has neither made a call nor returned for a minute; move slow work into a step, wait with process.sleep, and do not catch Throwable");
+                "the function has neither made a call nor returned for a minute; move slow work into a step, wait with process.sleep, return futures instead of joining allOf, and do not catch Throwable");
         dismissed.add(thread);
         thread.interrupt();
         thread = null;

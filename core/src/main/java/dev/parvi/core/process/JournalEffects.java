@@ -41,6 +41,12 @@ final class JournalEffects implements TurnEffects {
         this.records = start.state().getRecords();
     }
 
+    /** Continues after records that the state of the turn lacks. */
+    JournalEffects from(int stored) {
+        records = stored;
+        return this;
+    }
+
     /** Divides a large record. Its calls stay in their order, so a command is never stored before an answer from which it follows. */
     @Override
     public long write(ProcessWrite.Builder write) {

@@ -19,12 +19,14 @@ import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessRecord;
 import dev.parvi.protobuf.ProcessWait;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -117,8 +119,14 @@ final class ProcessCommands {
     }
 
     /** Callbacks get the outcomes that there are before the part ends for a missing one, because they may register compensations. */
-    private void send(List<Asked> round) {
-        record(round);
+    private void send(List<Asked> calls) {
+        record(calls);
+        // Code that iterates over a set registers its compensations in the same order each time.
+        var round = scope.keys().name().isEmpty()
+                ? calls
+                : calls.stream()
+                        .sorted(Comparator.comparingInt(asked -> asked.call.getPlace()))
+                        .toList();
         var open = round.stream()
                 .filter(asked -> Calls.isOpen(asked.call) && journal.mayResume())
                 .toList();
@@ -212,7 +220,10 @@ final class ProcessCommands {
             throw new Withheld(
                     HoldReason.LIMIT_REACHED,
                     "the reply to " + Calls.describe(asked.call)
-                            + " has more than 448 KiB; let the entity reply with less");
+                            + " has more than 448 KiB; let the entity reply with less"
+                            + (command.method().isQuery()
+                                    ? ""
+                                    : ". This command has taken effect, and only --abandon ends its process"));
         var result = asked.awaitsEnd && call.hasValue() ? join(command) : ProcessCall.getDefaultInstance();
         var canErase = command.type().retention().isDeclared()
                 || command.type().deletion().isPresent();
@@ -331,6 +342,11 @@ final class ProcessCommands {
         public T get() throws InterruptedException, ExecutionException {
             requireDone();
             return super.get();
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException {
+            return get();
         }
 
         private void requireDone() {

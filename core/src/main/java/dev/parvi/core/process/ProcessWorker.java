@@ -77,11 +77,15 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
             }
             case WAITING -> {
                 var state = context.state(ProcessState.class);
+                if (hasLeftChild(own, state, context)) return;
                 var turn = ProcessTurn.newBuilder().setNumber(state.getTurn()).build();
                 var unused = context.at(state.getWait().getUntil(), TIMER).ask(command(own, ".Wake", turn, context));
                 joinChild(own, state, context);
             }
-            case CANCEL_REQUESTED -> joinChild(own, context.state(ProcessState.class), context);
+            case CANCEL_REQUESTED -> {
+                var state = context.state(ProcessState.class);
+                if (!hasLeftChild(own, state, context)) joinChild(own, state, context);
+            }
             case DUE -> {
                 var parents = context.state(ProcessState.class).getParentsList();
                 var unused = context.ask(
@@ -120,6 +124,32 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         var start = new TurnRunner.Start(
                 hostOf(context), process, context.stored(), context.state(ProcessState.class), context.isForced());
         context.await(TurnRunner.run(start, context.sender().activity(), new DeliveryEffects(start, context)));
+    }
+
+    /** Returns whether the wait for a child is over. An operator may have abandoned it because the child does not answer, which must not hold the parent. */
+    private boolean hasLeftChild(EntityName own, ProcessState state, DeliveryContext context) {
+        var awaited = state.getWait().getCall();
+        var host = hostOf(context);
+        if (awaited.getKind() != ProcessCall.Kind.PROCESS || !host.writesJournal()) return false;
+        var now = (ProcessProgress)
+                host.await(TurnWatch.progressOf(type(), context)).reply();
+        if (now.getChild().equals(awaited.getName())) return false;
+        try {
+            if (state.getCancelRequested() && !awaited.getCompensates())
+                askUnrecorded(
+                        EntityName.parse(awaited.getName()),
+                        ".Join",
+                        ProcessJoined.newBuilder()
+                                .setParent(own.text())
+                                .setCancels(true)
+                                .build(),
+                        context);
+        } catch (Withheld | IllegalStateException unanswered) {
+            host.observer()
+                    .warn("cannot pass the cancellation of " + own.text() + " on to " + awaited.getName() + ": "
+                            + unanswered.getMessage());
+        }
+        return true;
     }
 
     /** Asks the process that this one waits for to report its end, and passes a cancellation on. */

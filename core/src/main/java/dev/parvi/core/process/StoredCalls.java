@@ -12,6 +12,7 @@ import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessIntervention;
 import dev.parvi.protobuf.ProcessLine;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.StepResult;
@@ -116,7 +117,7 @@ public final class StoredCalls {
                 .build()));
         for (var place = 0; place <= state.getCallsCount(); place++) {
             for (var each : state.getInterventionsList())
-                if (each.getPlace() == place)
+                if (each.getPlace() == place && each.getKind() != ProcessIntervention.Kind.KIND_UNSPECIFIED)
                     lines.add(line(
                             each.getTimeMillis(),
                             switch (each.getKind()) {

@@ -44,6 +44,11 @@ interface TurnEffects {
         return false;
     }
 
+    /** Returns whether an operator has abandoned a turn that cannot store a hold. The next write then ends the turn with its open calls. */
+    default boolean beginAbandonment(Throwable failure) {
+        return false;
+    }
+
     /** Returns whether nothing may take effect. */
     default boolean isRehearsal() {
         return false;

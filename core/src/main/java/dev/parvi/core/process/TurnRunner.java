@@ -21,6 +21,7 @@ import dev.parvi.protobuf.ProcessEnded;
 import dev.parvi.protobuf.ProcessFailure;
 import dev.parvi.protobuf.ProcessHold;
 import dev.parvi.protobuf.ProcessInfo.Status;
+import dev.parvi.protobuf.ProcessIntervention;
 import dev.parvi.protobuf.ProcessRecord;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessWrite;
@@ -139,7 +140,7 @@ public final class TurnRunner {
         guard.requireRunning();
         guard.enter();
         Objects.requireNonNull(result, "the function of the process has returned null");
-        if (state.hasFailure() || journal.isAbandoned()) throw journal.endPart();
+        if (journal.mustNotComplete()) throw journal.endPart();
         journal.requireMet("");
         if (result.getSerializedSize() > CallJournal.VALUE_BYTES_MAX)
             throw guard.hold(
@@ -232,7 +233,7 @@ public final class TurnRunner {
     private boolean isCancelledAt(Throwable failure) {
         var missing = journal.calls().firstUnmet();
         if (Withheld.reasonOf(failure) == HoldReason.CODE_DIFFERS
-                || !journal.openCommands().isEmpty()
+                || !journal.openEffects().isEmpty()
                 || missing != null && !missing.getCompensates() && !start.isForced()) return false;
         return state.hasFailure() || state.getCancelRequested() || effects.isCancelRequested();
     }
@@ -243,6 +244,8 @@ public final class TurnRunner {
         var what = failure instanceof StepFailed
                 ? rejection.message() + ": " + failure.getMessage()
                 : describe(failedCalls(failure), "it") + " was rejected: " + rejection.message();
+        if (failedCalls(failure).isEmpty())
+            what += "; a retry repeats no child and no visit of forEach, whose rejections are in the log";
         return journal.blame(
                 new Withheld(HoldReason.COMPENSATION_FAILED, "a compensation has failed, because " + what),
                 journal.sourcesOf(failure));
@@ -254,11 +257,24 @@ public final class TurnRunner {
             journal.write(ProcessWrite.newBuilder().setNextTurn(true));
             return;
         }
+        if (effects.beginAbandonment(cause)) {
+            var write = ProcessWrite.newBuilder().setNextTurn(true);
+            write.getRecordBuilder()
+                    .getInterventionBuilder()
+                    .setKind(ProcessIntervention.Kind.ABANDONED)
+                    .setPart(journal.part())
+                    .setSubject(subjectOf(cause))
+                    .setPlace(journal.calls().all().size())
+                    .setTimeMillis(start.host().tick().millis());
+            journal.write(write);
+            return;
+        }
         var reason = Withheld.reasonOf(cause);
         var hold = ProcessHold.newBuilder()
                 .setReason(reason)
                 .setPart(journal.part())
-                .setSubject(subjectOf(cause));
+                .setSubject(subjectOf(cause))
+                .setLacksCalls(journal.lacksCalls());
         if (state.getJournaled()) {
             journal.calls().dropUnstored(journal.part());
             journal.visits().dropUnstored(journal.part());
@@ -276,7 +292,7 @@ public final class TurnRunner {
 
     /** Returns what an operator would leave out. */
     private String subjectOf(Throwable cause) {
-        var open = journal.openCommands();
+        var open = journal.openEffects();
         var call = describe(open.isEmpty() ? failedCalls(cause) : open, "");
         var missing = journal.missingCompensations();
         return (journal.part() == 0 ? "the function" : "compensation " + journal.part())

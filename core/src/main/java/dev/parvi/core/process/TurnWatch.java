@@ -6,11 +6,13 @@ import dev.parvi.core.delivery.DeliveryContext;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityType;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessProgress;
 import dev.parvi.protobuf.ProcessState;
 import java.time.Duration;
@@ -43,18 +45,23 @@ final class TurnWatch {
                 throw new NotServing("the worker has ended");
             context.onProgress();
             var news = delivery.news();
-            return CommandRetries.ask(
-                            host, Calls.own(process.type(), context.id(), ".Progress", Empty.getDefaultInstance()))
-                    .thenCompose(outcome -> {
-                        if (!(outcome instanceof CommandOutcome.Completed answer
-                                        && answer.reply() instanceof ProcessProgress progress)
-                                || !progress.getOpen()
-                                || progress.getTurn() != turn) return CompletableFuture.completedFuture(false);
-                        delivery.setWaitsElsewhere(progress.getRunning());
-                        return (progress.getRunning() ? pause(news) : run(new ShownRevision(answer.revision()).place()))
-                                .thenApply(done -> true);
-                    });
+            return progressOf(process.type(), context).thenCompose(answer -> {
+                var progress = (ProcessProgress) answer.reply();
+                if (!progress.getOpen() || progress.getTurn() != turn) return CompletableFuture.completedFuture(false);
+                delivery.setWaitsElsewhere(progress.getRunning());
+                return (progress.getRunning() ? pause(news) : run(new ShownRevision(answer.revision()).place()))
+                        .thenApply(done -> true);
+            });
         });
+    }
+
+    /** Returns the owner's answer to {@code .Progress}. The feed can have an event before its owner has the acknowledgement, so an earlier answer does not count. */
+    static CompletableFuture<CommandOutcome.Completed> progressOf(EntityType<?, ?> type, DeliveryContext context) {
+        var query = Calls.own(type, context.id(), ".Progress", Empty.getDefaultInstance());
+        return CommandRetries.ask((TurnHost) context.sender().workerHost(), query, context.revision())
+                .thenApply(outcome -> outcome instanceof CommandOutcome.Completed answer
+                        ? answer
+                        : new CommandOutcome.Completed(0, ProcessProgress.getDefaultInstance(), false));
     }
 
     private CompletableFuture<Void> pause(CompletableFuture<Void> news) {
@@ -66,8 +73,11 @@ final class TurnWatch {
                 .thenCompose(state -> {
                     var hold = state.getHold();
                     if (!hold.getFinalMessage().isEmpty()) throw new Withheld(hold.getReason(), hold.getFinalMessage());
+                    // A force accepts the difference that the operator has seen, and continues after a crash.
+                    var isForced = context.isForced()
+                            && (state.hasHold() ? hold.getReason() == HoldReason.CODE_DIFFERS : state.getWasForced());
                     return TurnRunner.run(
-                            new TurnRunner.Start(host, process, context.stored(), state, context.isForced()),
+                            new TurnRunner.Start(host, process, context.stored(), state, isForced),
                             delivery.activity());
                 });
         keepOpen(running);

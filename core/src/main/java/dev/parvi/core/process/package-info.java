@@ -8,12 +8,15 @@
  *
  * <h2>One wire</h2>
  *
+ * <p>The sample {@code Wire} withdraws and deposits. The entity's side is in the module {@code entity}: {@code ProcessEntity}, and the package {@link
+ * dev.parvi.process.journal}, whose {@code ProcessEvents} applies the events.
+ *
  * <ol>
  *   <li>{@code Run} reaches {@code ProcessEntity}, and {@code JournalWrites} decides the event <b>started</b>. It has the <i>name</i> of the process, a
  *       digest of id, principal and request, from which {@code ProcessKeys} derives keys and random numbers.
- *   <li>When the event is stored, the owner passes its state to {@code OwnedTurns}, which starts a {@code TurnRunner} on a thread.
+ *   <li>When the event is stored, {@code EntityActor} passes the state through {@code NodeTurns} to {@code OwnedTurns}, which starts a {@code TurnRunner} on a thread.
  *   <li>The function calls {@code withdraw} on its {@code FunctionContext}. {@code ProcessCommands} finds no such call in the {@code CallJournal}, and adds
- *       an open one. {@code JournalEffects} stores it as the event <b>recorded</b>, and only then sends the command. The receiver stores one outcome
+ *       an open one. {@code JournalEffects} stores it with the command {@code .Record}, as the event <b>recorded</b>, and only then sends the command. The receiver stores one outcome
  *       for its key ({@link dev.parvi.core.outcomes}).
  *   <li>{@code deposit} takes the same path. Its event <b>recorded</b> also has the outcome of {@code withdraw}.
  *   <li>The function returns. The event <b>ended</b> has the result and the last outcome, and {@code ReplyWait} answers the caller.
@@ -40,6 +43,9 @@
  *
  * <p>The function and each compensation are the <i>parts</i> of a process. Compensations are code, so the replay registers them again. The journal has
  * the function's failure with their number, and no release can revoke it. An operator can abandon the part that is held; the next one then follows.
+ *
+ * <p>An operator can also <i>force</i> code that differs. The recorded calls that it has not made become <i>optional</i>: it may make them later, and
+ * then gets their outcomes. A function sees a cancellation from its next turn on ({@code cancels}), so that it is not stopped between two commands.
  *
  * <h2>The earlier form</h2>
  *

@@ -7,7 +7,9 @@ import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Withheld;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.entity.Retry;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.HoldReason;
 import java.time.Duration;
@@ -188,6 +190,9 @@ final class Lane {
     }
 
     void onFailed(Throwable cause, Tick now) {
+        var event = first();
+        // The next release of a process may differ in a way that the operator has not accepted.
+        if (event != null && ProcessEvents.beginsTurn(StoredCalls.eventIn(event))) isForced = false;
         events.clear();
         attempts++;
         failure = Positions.failureOf(cause);

@@ -20,6 +20,9 @@ import java.util.Objects;
 
 /** Converts between the stored calls of a process and commands and their outcomes. */
 public final class Calls {
+    /** A record must fit into a message between nodes. */
+    private static final int REASON_LENGTH_MAX = 64 << 10;
+
     private Calls() {}
 
     public static EntityType.Method run(EntityType<?, ?> type) {
@@ -56,9 +59,13 @@ public final class Calls {
     }
 
     public static ProcessCall.Builder rejected(ProcessCall.Builder call, Rejection rejection) {
+        var reason = rejection.message();
         return call.setRejection(ProcessRejection.newBuilder()
                 .setCode(rejection.code().name())
-                .setMessage(rejection.message())
+                .setMessage(
+                        reason.length() > REASON_LENGTH_MAX
+                                ? reason.substring(0, REASON_LENGTH_MAX) + " (cut)"
+                                : reason)
                 .setField(rejection.field()));
     }
 

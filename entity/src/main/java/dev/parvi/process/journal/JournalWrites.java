@@ -156,6 +156,11 @@ public final class JournalWrites {
         if (!waits.isJournaled())
             throw Rejection.of(
                     Code.FAILED_PRECONDITION, "a node of an earlier release still runs; complete the update first");
+        // Only the delivery of such a turn has its calls. It stores them when it fails again.
+        if (!state.hasWait() && !state.getJournaled())
+            return List.of(recorded(ProcessRecord.newBuilder()
+                    .setIntervention(intervention(ProcessIntervention.Kind.KIND_UNSPECIFIED, ""))
+                    .build()));
         if (!state.hasWait() && !state.hasHold())
             throw Rejection.of(Code.FAILED_PRECONDITION, "the process is neither held nor waiting; cancel it instead");
         var abandoned = intervention(
@@ -163,7 +168,10 @@ public final class JournalWrites {
                 state.hasWait()
                         ? "the " + (child.isEmpty() ? "" : "circular ") + "wait for " + Calls.describe(awaited)
                         : state.getHold().getSubject());
-        if (!state.hasWait()) abandoned.setPart(state.getHold().getPart());
+        if (!state.hasWait())
+            abandoned
+                    .setPart(state.getHold().getPart())
+                    .setLacksCalls(state.getHold().getLacksCalls());
         var events = new ArrayList<ProcessEvent>();
         if (!state.getCancelRequested() && !awaited.getCompensates() && abandoned.getPart() == 0)
             events.add(ProcessWaits.cancelRequested());

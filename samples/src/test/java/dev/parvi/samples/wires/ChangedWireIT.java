@@ -249,6 +249,38 @@ final class ChangedWireIT {
     }
 
     @Test
+void a_force_neither_drops_compensations_nor_accepts_the_difference_of_a_later_release() {
+Consumer<ProcessContext> reserve = process -> {
+pay(process, process.id());
+process.onFailure(() -> pay(process, process.id() + "-refund"));
+};
+begin("unregistered", reserve.andThen(Release::awaitApproval));
+WireHttpClient.of(parvi, "unregistered").get().until(ProcessInfo::hasWaitsUntil).within(WAIT_MAX).send();
+IN_USE.functions.put("unregistered", process -> process.sleep(Duration.ofDays(1)));
+run(new ProcessesCommand(), "wire/unregistered", "--cancel");
+awaitHold("unregistered", HoldReason.CODE_DIFFERS);
+run(new ProcessesCommand(), "wire/unregistered", "--force");
+await().atMost(WAIT_MAX).until(() -> run(new ProcessesCommand(), "wire/unregistered").contains("forced: code"));
+assertThat(WireHttpClient.of(parvi, "unregistered").get().send().value().getHeld()).isEqualTo(HoldReason.CODE_DIFFERS);
+IN_USE.functions.put("unregistered", reserve.andThen(Release::awaitApproval));
+run(new ProcessesCommand(), "wire/unregistered", "--cancel");
+end("unregistered");
+assertThat(balance("unregistered-refund")).isOne();
+
+begin("buggy", reserve.andThen(process -> {
+throw new IllegalStateException("a bug");
+}));
+awaitHold("buggy", HoldReason.CODE_FAILED);
+run(new ProcessesCommand(), "wire/buggy", "--force");
+awaitHold("buggy", HoldReason.CODE_FAILED);
+IN_USE.functions.put("buggy", process -> pay(process, "buggy-other"));
+awaitHold("buggy", HoldReason.CODE_DIFFERS);
+run(new ProcessesCommand(), "wire/buggy", "--abandon");
+end("buggy");
+assertThat(balance("buggy-other")).isZero();
+}
+
+@Test
     void a_rehearsal_finds_a_bug_in_a_compensation() {
         begin("rehearsed", Release::awaitApproval);
         WireHttpClient.of(parvi, "rehearsed")

@@ -18,6 +18,7 @@ import dev.parvi.entity.OwnEvents;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.ShownRevision;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.IdleEntity;
 import dev.parvi.protobuf.OutcomeRecord;
@@ -275,6 +276,13 @@ final class Checks {
     }
 
     void onHandled(Delivered event, DeliveryContext context, boolean mayDiffer) {
+        if (ProcessEvents.beginsTurn(StoredCalls.eventIn(context.stored()))
+                && ProcessWorker.isNameOf(event.consumer(), Disk.typeOf(event.entity()))
+                && disk.history(event.entity()).stream()
+                        .skip(event.revision())
+                        .map(StoredCalls::eventIn)
+                        .noneMatch(ProcessEvents::endsTurn))
+            loop.fail(event + " was handled before the end of its turn");
         handled.putIfAbsent(event, loop.now());
         timers.onHandled(event, context, mayDiffer);
     }

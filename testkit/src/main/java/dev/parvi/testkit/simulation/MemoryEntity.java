@@ -42,6 +42,7 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
     /** The commands that wait for the recovery; null after it. */
     private @Nullable List<Pending> early = new ArrayList<>();
 
+    private CommandPipeline.@Nullable Version<?, ?> acknowledged;
     private long stored;
     private boolean hasStopped;
 
@@ -86,6 +87,7 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
         var waiting = Objects.requireNonNull(early);
         early = null;
         stored = pipeline.revision();
+        acknowledged = pipeline.version();
         onStored(stored, false);
         sequencer.onStored(stored);
         waiting.forEach(this::receive);
@@ -94,6 +96,9 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
     final void receive(Pending pending) {
         if (early != null) early.add(pending);
         else if (hasStopped) refuse(pending, new NotServing("the entity has stopped"));
+        // A node answers a query from the last acknowledged state, although the feed may have a later event.
+        else if (acknowledged != null && pending.command().method().name().equals(".Progress"))
+            answer(pending, acknowledged.answer(pending.command(), now()), 0);
         else sequencer.submit(pending);
     }
 
@@ -118,6 +123,7 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
             appends.remove();
             stored += events.size();
             onAppended(new Logs.Entry(entity, stored, events.get(events.size() - 1)));
+            acknowledged = stored == pipeline.revision() ? pipeline.version() : null;
             onStored(stored, true);
             if (!appends.isEmpty()) appendNext();
             sequencer.onStored(stored);
