@@ -207,6 +207,22 @@ final class JournalTest {
     }
 
     @Test
+    void a_parent_waits_for_children_of_which_the_last_has_ended_first() {
+        start("quick", process -> {
+            if (process.id().equals("parent"))
+                process.all(
+                        List.of("one", "two", "quick"),
+                        id -> ErrandClient.of(process).run(id, NOTHING));
+            else if (!process.id().equals("quick")) Errand.nudge(process, ofDays(1));
+        });
+        errands.start("parent", NOTHING);
+        errands.nudge("one", NOTHING);
+        errands.nudge("two", NOTHING);
+
+        assertThat(errands.get("parent").getStatus()).isEqualTo(Status.COMPLETED);
+    }
+
+    @Test
     void a_step_can_reject() {
         start(
                 "e",

@@ -148,6 +148,7 @@ public final class OpenWork {
             var cause = Failures.cause(failed);
             if (!state.hasHold() || state.getHold().getReason() != Withheld.reasonOf(cause))
                 report(process, last, cause);
+            else advice.add(last.log() + " is held, and would stay so: " + cause);
         }
     }
 

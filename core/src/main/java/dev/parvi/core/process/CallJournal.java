@@ -93,7 +93,7 @@ final class CallJournal {
         var call = list().find(asked.build());
         if (call == null) return null;
         if (!start.wasForced() && state.getJournaled() && !list().isNext(call))
-            throw guard.differ("the process leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
+            throw guard.differ("it leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
                     + ", or has its calls in another order");
         var difference = differenceOf(call, asked);
         if (!difference.isEmpty() && !start.isForced()) throw guard.differ(difference);
@@ -106,10 +106,10 @@ final class CallJournal {
 
     private static String differenceOf(ProcessCall recorded, ProcessCall.Builder asked) {
         if (!recorded.getDigest().isEmpty() && !recorded.getDigest().equals(asked.getDigest()))
-            return "the process waits for " + Calls.describe(recorded) + " with another time";
+            return "it waits for " + Calls.describe(recorded) + " with another time";
         return recorded.getKind() != Kind.MARKER && asked.getCompensations() < recorded.getCompensations()
-                ? "the process has " + asked.getCompensations() + " compensations instead of "
-                        + recorded.getCompensations() + " at " + Calls.describe(recorded)
+                ? "it has " + asked.getCompensations() + " compensations instead of " + recorded.getCompensations()
+                        + " at " + Calls.describe(recorded)
                 : "";
     }
 
@@ -189,11 +189,8 @@ final class CallJournal {
         if (missing.getCompensates() && isCancelled() && !what.isEmpty()) return;
         throw guard.differ(
                 recorded.equals(what)
-                        ? "the process has " + what + " with another "
-                                + (missing.getKind() == Kind.STEP ? "input" : "request")
-                        : what.isEmpty()
-                                ? "the process leaves out " + recorded
-                                : "the process has " + what + " instead of " + recorded);
+                        ? "it has " + what + " with another " + (missing.getKind() == Kind.STEP ? "input" : "request")
+                        : what.isEmpty() ? "it leaves out " + recorded : "it has " + what + " instead of " + recorded);
     }
 
     /** Adds a call before its effect. */
@@ -303,10 +300,14 @@ final class CallJournal {
     }
 
     void onFailure(Runnable compensation) {
+        requireFunction();
+        compensations.push(compensation);
+    }
+
+    void requireFunction() {
         if (part > 0)
             throw guard.misuse(
                     "a compensation cannot register another one, with onFailure or an undo; handle its failure with try and catch");
-        compensations.push(compensation);
     }
 
     /** Records how the function has ended. Throws if it has not arrived where the journal has ended. */

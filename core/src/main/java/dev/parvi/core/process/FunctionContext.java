@@ -183,7 +183,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     @Override
     public void onFailure(Runnable compensation) {
         enterOutsideOfVisits(
-                "register a compensation, because a replay skips it; register one with a forEach of its own before");
+                "register a compensation, because a replay skips it; let process.collect return what to undo");
         journal.onFailure(compensation);
     }
 

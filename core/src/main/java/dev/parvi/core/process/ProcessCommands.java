@@ -131,9 +131,7 @@ final class ProcessCommands {
                 .filter(asked -> Calls.isOpen(asked.call) && journal.mayResume())
                 .toList();
         var failure = open.isEmpty() ? null : execute(open);
-        for (var asked : round)
-            if (failure == null && asked.awaitsEnd && asked.call.getKind() == Kind.COMMAND && asked.call.hasValue())
-                awaitEnd(asked);
+        if (failure == null) awaitChildren(round);
         var answered = round.stream()
                 .filter(asked -> asked.call.hasRejection()
                         || asked.call.hasValue() && asked.awaitsEnd == (asked.call.getKind() == Kind.PROCESS))
@@ -172,8 +170,9 @@ final class ProcessCommands {
                         && !asked.command.method().isQuery())
                 .toList();
         for (var asked : unsent)
-            asked.call =
-                    journal.update(journal.numbered(asked.call.toBuilder()).setChosenKey(chosenKey(asked.command)));
+            asked.call = journal.update(journal.numbered(asked.call.toBuilder())
+                    .setChosenKey(chosenKey(asked.command))
+                    .setAwaitsEnd(asked.awaitsEnd));
         if (!unsent.isEmpty()) journal.store(ProcessRecord.newBuilder());
     }
 
@@ -248,12 +247,18 @@ final class ProcessCommands {
         return CommandRetries.noOutcome(run, "that process was removed with its result; give its type a longer keep");
     }
 
-    /** A child whose end the journal lacks stays without an outcome if the function is only replayed. */
-    private void awaitEnd(Asked asked) {
-        var wait = journal.call(Kind.PROCESS, asked.command.entity());
-        var over =
-                journal.mayAwaitChild() ? journal.repeatOrAwait(wait, ProcessWait.newBuilder()) : journal.repeat(wait);
-        if (over != null) asked.call = over;
+    /** A later child may have ended first, so all recorded ends are met before a wait begins. */
+    private void awaitChildren(List<Asked> round) {
+        var running = new ArrayList<ProcessCall.Builder>();
+        for (var asked : round) {
+            if (!asked.awaitsEnd || asked.call.getKind() != Kind.COMMAND || !asked.call.hasValue()) continue;
+            var wait = journal.call(Kind.PROCESS, asked.command.entity());
+            var over = journal.repeat(wait);
+            if (over == null) running.add(wait);
+            else asked.call = over;
+        }
+        if (!running.isEmpty() && journal.mayAwaitChild())
+            journal.repeatOrAwait(running.get(0), ProcessWait.newBuilder());
     }
 
     /** The revision is not recorded, because no generated client shows it. */

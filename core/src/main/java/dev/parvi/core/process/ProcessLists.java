@@ -116,7 +116,7 @@ final class ProcessLists {
                 && call.getCaptured().equals(contents)
                 && !scope.start().wasForced())
             throw guard.differ(
-                    "the visits of forEach have changed a variable, and a replay skips them; return the values from the visits of process.collect instead");
+                    "the visits of forEach have changed a variable, and a replay skips them; return the values from the visits of process.collect instead. This process has lost them, and --force continues without them");
         if (call == null) journal.begin(asked, false);
         else if (Calls.isOpen(call) && !journal.mayResume() && !scope.effects().isRehearsal()) throw journal.endPart();
         if (call == null || Calls.isOpen(call)) {

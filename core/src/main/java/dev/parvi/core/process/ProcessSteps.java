@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -84,12 +83,9 @@ final class ProcessSteps {
     }
 
     <T> T run(Request<T> step, ProcessContext.@Nullable Undo<T> undo) {
-        var place = new AtomicInteger(-1);
-        if (undo != null)
-            journal.onFailure(() -> {
-                if (place.get() >= 0) undo(step, journal.calls().all().get(place.get()), undo);
-            });
         var asked = callOf(step);
+        if (undo != null) journal.requireFunction();
+        if (undo != null && isJournaled) asked.setCompensations(asked.getCompensations() + 1);
         var call = journal.repeat(asked);
         if (call == null) {
             if (step.type != void.class) guard.guarded(() -> supported(step.type));
@@ -99,7 +95,9 @@ final class ProcessSteps {
             throw guard.misuse(
                     Calls.describe(call)
                             + " uses other values in a replay, such as a new UUID or time; take them from process.random(), process.now() or a step");
-        place.set(call.getPlace());
+        var place = call.getPlace();
+        if (undo != null)
+            journal.onFailure(() -> undo(step, journal.calls().all().get(place), undo));
         if (call.getCancelled()) throw journal.endPart();
         if (Calls.isOpen(call) || scope.start().isForced() && !isReadable(call, step.type)) call = attempt(call, step);
         if (!call.hasRejection()) return read(call, step.type);

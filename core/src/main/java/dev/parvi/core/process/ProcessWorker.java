@@ -109,7 +109,11 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
                 for (var parent : ended.getParentsList())
                     notify(EntityName.parse(parent), own, ended.getResult(), context);
             }
-            case RECORDED, ADVANCED, SIGNALLED, JOINED, REPORTED, FORGOTTEN -> {}
+            case RECORDED -> {
+                var abandoned = event.getRecorded().getIntervention();
+                if (abandoned.hasPart() && abandoned.getPart() == 0) cancelChildren(own, context);
+            }
+            case ADVANCED, SIGNALLED, JOINED, REPORTED, FORGOTTEN -> {}
             default -> throw new IllegalStateException("a later release of Parvi has stored this event");
         }
     }
@@ -134,22 +138,37 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         var now = (ProcessProgress)
                 host.await(TurnWatch.progressOf(type(), context)).reply();
         if (now.getChild().equals(awaited.getName())) return false;
+        if (state.getCancelRequested() && !awaited.getCompensates()) cancel(awaited.getName(), own, context);
+        return true;
+    }
+
+    /** An abandoned function may never get to its waits, which would pass the cancellation on. */
+    private static void cancelChildren(EntityName own, DeliveryContext context) {
+        var running = new LinkedHashSet<String>();
+        for (var call : context.state(ProcessState.class).getCallsList())
+            if (call.getAwaitsEnd() && !call.hasRejection() && !call.getCompensates())
+                running.add(StoredCalls.receiverOf(call));
+            else if (call.getKind() == ProcessCall.Kind.PROCESS) running.remove(call.getName());
+        running.forEach(child -> cancel(child, own, context));
+    }
+
+    private static void cancel(String child, EntityName own, DeliveryContext context) {
         try {
-            if (state.getCancelRequested() && !awaited.getCompensates())
-                askUnrecorded(
-                        EntityName.parse(awaited.getName()),
-                        ".Join",
-                        ProcessJoined.newBuilder()
-                                .setParent(own.text())
-                                .setCancels(true)
-                                .build(),
-                        context);
+            context.onProgress();
+            askUnrecorded(
+                    EntityName.parse(child),
+                    ".Join",
+                    ProcessJoined.newBuilder()
+                            .setParent(own.text())
+                            .setCancels(true)
+                            .build(),
+                    context);
         } catch (Withheld | IllegalStateException unanswered) {
-            host.observer()
-                    .warn("cannot pass the cancellation of " + own.text() + " on to " + awaited.getName() + ": "
+            hostOf(context)
+                    .observer()
+                    .warn("cannot pass the cancellation of " + own.text() + " on to " + child + ": "
                             + unanswered.getMessage());
         }
-        return true;
     }
 
     /** Asks the process that this one waits for to report its end, and passes a cancellation on. */
@@ -189,7 +208,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         throw new Withheld(
                 HoldReason.CIRCULAR_WAIT,
                 "the process waits for itself" + (chain.isEmpty() ? "" : " through " + String.join(", ", chain))
-                        + "; use start in place of one run");
+                        + "; cancel it, and let later processes use start in place of one run");
     }
 
     private static ProcessProgress progressOf(EntityName process, DeliveryContext context) {

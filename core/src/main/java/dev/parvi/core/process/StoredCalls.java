@@ -51,7 +51,7 @@ public final class StoredCalls {
                 : call.getChosenKey();
     }
 
-    private static String receiverOf(ProcessCall command) {
+    static String receiverOf(ProcessCall command) {
         return command.getName().split(" of ", 2)[1];
     }
 
@@ -128,6 +128,15 @@ public final class StoredCalls {
             if (place < state.getCallsCount())
                 lines.add(line(state.getCalls(place).getTimeMillis(), describe(state.getCalls(place))));
         }
+        // A call has the time of its turn, which an operator may have continued much later.
+        for (var n = 1; n < lines.size(); n++)
+            if (Calls.instant(lines.get(n).getTime())
+                    .isBefore(Calls.instant(lines.get(n - 1).getTime())))
+                lines.set(
+                        n,
+                        lines.get(n).toBuilder()
+                                .setTime(lines.get(n - 1).getTime())
+                                .build());
         return lines;
     }
 

@@ -2,6 +2,7 @@ package dev.parvi.core.process;
 
 import com.google.protobuf.Message;
 import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.delivery.FanOut;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Withheld;
@@ -19,6 +20,7 @@ import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEnded;
 import dev.parvi.protobuf.ProcessFailure;
+import dev.parvi.protobuf.ProcessFanOut;
 import dev.parvi.protobuf.ProcessHold;
 import dev.parvi.protobuf.ProcessInfo.Status;
 import dev.parvi.protobuf.ProcessIntervention;
@@ -295,10 +297,18 @@ public final class TurnRunner {
         var open = journal.openEffects();
         var call = describe(open.isEmpty() ? failedCalls(cause) : open, "");
         var missing = journal.missingCompensations();
+        var unmet = journal.lacksCalls() ? journal.calls().firstUnmet() : null;
+        var fanOut = open.isEmpty()
+                ? ProcessFanOut.getDefaultInstance()
+                : open.get(0).getFanOut();
         return (journal.part() == 0 ? "the function" : "compensation " + journal.part())
                 + (call.isEmpty() ? "" : " at " + call)
                 + (open.isEmpty() ? "" : ", whose outcome is unknown")
-                + (missing > 0 ? ", and " + missing + " of its compensations, which the code has not registered" : "");
+                + (fanOut.getTotal() == 0
+                        ? ""
+                        : " for up to " + FanOut.GROUP + " entities after the first " + fanOut.getVisited())
+                + (missing > 0 ? ", and " + missing + " of its compensations, which the code has not registered" : "")
+                + (unmet == null ? "" : "; nothing from " + Calls.describe(unmet) + " on is undone");
     }
 
     private List<ProcessCall> failedCalls(Throwable failure) {

@@ -228,13 +228,16 @@ final class ChangedWireIT {
     @Test
     void an_operator_ends_a_process_whose_code_is_gone_and_the_timeline_says_what_was_left_out() {
         Consumer<ProcessContext> first = process -> process.onFailure(() -> pay(process, "gone-first"));
+        for (var id : List.of("kid1", "kid2")) IN_USE.functions.put(id, Release::awaitApproval);
         begin(
                 "gone",
                 first.andThen(process -> process.onFailure(() -> pay(process, "gone-second")))
-                        .andThen(Release::awaitApproval));
+                        .andThen(process -> process.all(
+                                List.of("kid1", "kid2"),
+                                id -> WireClient.of(process).run(id, wire("a", "b", 1)))));
         WireHttpClient.of(parvi, "gone")
                 .get()
-                .until(ProcessInfo::hasWaitsUntil)
+                .until(info -> !info.getWaitsFor().isEmpty())
                 .within(WAIT_MAX)
                 .send();
         IN_USE.functions.put("gone", first);
@@ -242,45 +245,48 @@ final class ChangedWireIT {
         awaitHold("gone", HoldReason.CODE_DIFFERS);
         run(new ProcessesCommand(), "wire/gone", "--abandon");
 
-        assertThat(end("gone")).isEqualTo(ProcessInfo.Status.CANCELLED);
+        assertThat(List.of(end("gone"), end("kid1"), end("kid2"))).containsOnly(ProcessInfo.Status.CANCELLED);
         assertThat(List.of(balance("gone-first"), balance("gone-second"))).containsExactly(1L, 0L);
         assertThat(run(new ProcessesCommand(), "wire/gone"))
                 .contains("abandoned: the function, and 1 of its compensations");
     }
 
     @Test
-void a_force_neither_drops_compensations_nor_accepts_the_difference_of_a_later_release() {
-Consumer<ProcessContext> reserve = process -> {
-pay(process, process.id());
-process.onFailure(() -> pay(process, process.id() + "-refund"));
-};
-begin("unregistered", reserve.andThen(Release::awaitApproval));
-WireHttpClient.of(parvi, "unregistered").get().until(ProcessInfo::hasWaitsUntil).within(WAIT_MAX).send();
-IN_USE.functions.put("unregistered", process -> process.sleep(Duration.ofDays(1)));
-run(new ProcessesCommand(), "wire/unregistered", "--cancel");
-awaitHold("unregistered", HoldReason.CODE_DIFFERS);
-run(new ProcessesCommand(), "wire/unregistered", "--force");
-await().atMost(WAIT_MAX).until(() -> run(new ProcessesCommand(), "wire/unregistered").contains("forced: code"));
-assertThat(WireHttpClient.of(parvi, "unregistered").get().send().value().getHeld()).isEqualTo(HoldReason.CODE_DIFFERS);
-IN_USE.functions.put("unregistered", reserve.andThen(Release::awaitApproval));
-run(new ProcessesCommand(), "wire/unregistered", "--cancel");
-end("unregistered");
-assertThat(balance("unregistered-refund")).isOne();
+    void a_force_neither_drops_compensations_nor_accepts_the_difference_of_a_later_release() {
+        Consumer<ProcessContext> reserve = process -> {
+            pay(process, process.id());
+            process.onFailure(() -> pay(process, process.id() + "-refund"));
+        };
+        begin("unregistered", reserve.andThen(Release::awaitApproval));
+        WireHttpClient.of(parvi, "unregistered")
+                .get()
+                .until(ProcessInfo::hasWaitsUntil)
+                .within(WAIT_MAX)
+                .send();
+        IN_USE.functions.put("unregistered", process -> process.sleep(Duration.ofDays(1)));
+        run(new ProcessesCommand(), "wire/unregistered", "--cancel");
+        awaitHold("unregistered", HoldReason.CODE_DIFFERS);
+        run(new ProcessesCommand(), "wire/unregistered", "--force");
+        awaitHold("unregistered", HoldReason.CODE_DIFFERS);
+        IN_USE.functions.put("unregistered", reserve.andThen(Release::awaitApproval));
+        run(new ProcessesCommand(), "wire/unregistered", "--cancel");
+        end("unregistered");
+        assertThat(balance("unregistered-refund")).isOne();
 
-begin("buggy", reserve.andThen(process -> {
-throw new IllegalStateException("a bug");
-}));
-awaitHold("buggy", HoldReason.CODE_FAILED);
-run(new ProcessesCommand(), "wire/buggy", "--force");
-awaitHold("buggy", HoldReason.CODE_FAILED);
-IN_USE.functions.put("buggy", process -> pay(process, "buggy-other"));
-awaitHold("buggy", HoldReason.CODE_DIFFERS);
-run(new ProcessesCommand(), "wire/buggy", "--abandon");
-end("buggy");
-assertThat(balance("buggy-other")).isZero();
-}
+        begin("buggy", reserve.andThen(process -> {
+            throw new IllegalStateException("a bug");
+        }));
+        awaitHold("buggy", HoldReason.CODE_FAILED);
+        run(new ProcessesCommand(), "wire/buggy", "--force");
+        awaitHold("buggy", HoldReason.CODE_FAILED);
+        IN_USE.functions.put("buggy", process -> pay(process, "buggy-other"));
+        awaitHold("buggy", HoldReason.CODE_DIFFERS);
+        run(new ProcessesCommand(), "wire/buggy", "--abandon");
+        end("buggy");
+        assertThat(balance("buggy-other")).isZero();
+    }
 
-@Test
+    @Test
     void a_rehearsal_finds_a_bug_in_a_compensation() {
         begin("rehearsed", Release::awaitApproval);
         WireHttpClient.of(parvi, "rehearsed")
