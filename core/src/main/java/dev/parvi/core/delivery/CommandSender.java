@@ -38,7 +38,7 @@ public final class CommandSender implements DeliveryClient {
     private final WorkerHost host;
     private final Activity activity;
     private final DeliveryContext context;
-    private final StepLog steps;
+    private final ActionLog actions;
     private final RecordedAnswers answers;
     private final PastStates states;
     private final DeliveryPlan plan;
@@ -72,11 +72,11 @@ public final class CommandSender implements DeliveryClient {
         this.host = host;
         this.activity = host.observer().onDelivery(event);
         this.context = new DeliveryContext(consumer, event, this, host.idBytesMax(), activity);
-        this.steps = new StepLog(host, consumer.name(), context);
-        this.answers = new RecordedAnswers(steps);
+        this.actions = new ActionLog(host, consumer.name(), context);
+        this.answers = new RecordedAnswers(actions);
         this.states = states;
-        this.plan = new DeliveryPlan(context, steps, answers);
-        this.scope = new EntityCall.Scope(host, context, steps, answers, plan, earlierRejections);
+        this.plan = new DeliveryPlan(context, actions, answers);
+        this.scope = new EntityCall.Scope(host, context, actions, answers, plan, earlierRejections);
     }
 
     /** Lets queries and lists get new answers in place of the recorded ones. */
@@ -115,7 +115,7 @@ public final class CommandSender implements DeliveryClient {
 
     @Override
     public StepResult resultOf(DurableStep<?> step) {
-        var added = new StepRun(host, activity, steps, step, answers.count());
+        var added = new StepRun(host, activity, actions, step, answers.count());
         runs.add(added);
         host.wake();
         if (isClosed) throw DeliveryContext.ended();
@@ -135,8 +135,8 @@ public final class CommandSender implements DeliveryClient {
 
     /** Commands that were sent before the marker count as repeated only when they have their outcomes. */
     private boolean isAnswered(Marker marker) {
-        if (!steps.isReady() || plan.isRepeating() && !byReceiver.isEmpty()) return false;
-        var isRecorded = !steps.resultsOf(marker.name).isEmpty();
+        if (!actions.isReady() || plan.isRepeating() && !byReceiver.isEmpty()) return false;
+        var isRecorded = !actions.resultsOf(marker.name).isEmpty();
         var isAfter = isRecorded || !plan.isRepeating();
         if (isAfter && !isRecorded)
             answers.onGiven(StepResult.newBuilder().setName(marker.name).setValue(ByteString.EMPTY));
@@ -199,7 +199,7 @@ public final class CommandSender implements DeliveryClient {
 
     /** Returns the uptime of the next call that is needed. Throws if the delivery must fail. */
     long advance(Tick now) {
-        steps.at(now);
+        actions.at(now);
         var failure = failed;
         if (failure == null)
             try {
@@ -224,7 +224,7 @@ public final class CommandSender implements DeliveryClient {
                     .add(next);
         for (var queue : byReceiver.values()) if (isAnswered(queue.getFirst(), now)) queue.removeFirst();
         byReceiver.values().removeIf(Queue::isEmpty);
-        lists.removeIf(list -> list.hasEnded(host, context.stored(), steps, answers));
+        lists.removeIf(list -> list.hasEnded(host, context.stored(), actions, answers));
         runs.removeIf(run -> run.hasEnded(context, now));
         markers.removeIf(this::isAnswered);
         var next = Tick.NEVER;
@@ -240,7 +240,7 @@ public final class CommandSender implements DeliveryClient {
         }
         for (var queue : byReceiver.values()) {
             var first = queue.getFirst();
-            var intent = first.isDue(now) && steps.isReady()
+            var intent = first.isDue(now) && actions.isReady()
                     ? first.start(now, byReceiver.size() == 1 && runs.isEmpty() && lists.isEmpty())
                     : null;
             if (intent != null) unplanned.add(intent);

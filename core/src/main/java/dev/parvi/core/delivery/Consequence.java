@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Something that a consumer has recorded in its {@link StepLog} because of an event. */
+/** Something that a consumer has recorded in its {@link ActionLog} because of an event. */
 public sealed interface Consequence {
     /** A command that was sent at once. */
     record Sent(String receiver, String key) implements Consequence {}

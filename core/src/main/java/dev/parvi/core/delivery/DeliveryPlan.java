@@ -14,7 +14,7 @@ import java.util.Set;
 /** Compares what one delivery is about to do with the earlier deliveries of its event, and records it if it may take effect. Not thread-safe. */
 final class DeliveryPlan {
     private final DeliveryContext context;
-    private final StepLog steps;
+    private final ActionLog actions;
     private final RecordedAnswers answers;
 
     /** The keys that commands of this delivery have their outcomes from. */
@@ -23,43 +23,43 @@ final class DeliveryPlan {
     /** A deleted entity whose reply the consumer did not get, or an empty string. */
     private String erased = "";
 
-    /** Whether such a reply shows that an earlier delivery has handled the event, with the steps that are recorded. */
+    /** Whether such a reply shows that an earlier delivery has handled the event, with the actions that are recorded. */
     private boolean wasHandled;
 
     private boolean hasExpired;
 
-    DeliveryPlan(DeliveryContext context, StepLog steps, RecordedAnswers answers) {
+    DeliveryPlan(DeliveryContext context, ActionLog actions, RecordedAnswers answers) {
         this.context = context;
-        this.steps = steps;
+        this.actions = actions;
         this.answers = answers;
     }
 
     /** Returns whether the intent and the answers before it are recorded. */
     boolean contains(Intent intent) {
-        return answers.unstored(intent.answersBefore()).isEmpty() && steps.contains(intent.step());
+        return answers.unstored(intent.answersBefore()).isEmpty() && actions.contains(intent.action());
     }
 
-    /** Starts to record intents. Returns false if they must wait, because they may replace steps of an earlier delivery. */
+    /** Starts to record intents. Returns false if they must wait, because they may replace actions of an earlier delivery. */
     boolean add(List<Intent> intents) {
         var mayAdd = mayAdd();
         if (isRepetition()
-                && !unrecorded(intents.stream().map(Intent::step).toList()).isEmpty()) throw handledBefore();
+                && !unrecorded(intents.stream().map(Intent::action).toList()).isEmpty()) throw handledBefore();
         var possible = intents.stream()
-                .filter(intent -> mayAdd || steps.contains(intent.step()))
+                .filter(intent -> mayAdd || actions.contains(intent.action()))
                 .toList();
         if (possible.isEmpty()) return false;
         var answersBefore =
                 possible.stream().mapToInt(Intent::answersBefore).max().orElseThrow();
-        steps.add(
-                unrecorded(possible.stream().map(Intent::step).toList()),
+        actions.add(
+                unrecorded(possible.stream().map(Intent::action).toList()),
                 answers.unstored(answersBefore),
                 intents.size() == 1 ? intents.get(0).carrier() : null);
         return true;
     }
 
-    /** Returns whether the event has had its effects, although its steps may not show it. */
+    /** Returns whether the event has had its effects, although its actions may not show it. */
     private boolean isRepetition() {
-        return hasExpired || steps.startsAgain();
+        return hasExpired || actions.startsAgain();
     }
 
     /** Records that the event was handled, and that a reply to it has expired since. */
@@ -77,7 +77,7 @@ final class DeliveryPlan {
     }
 
     private List<PlannedStep> unrecorded(List<PlannedStep> own) {
-        return own.stream().filter(step -> !steps.contains(step)).toList();
+        return own.stream().filter(action -> !actions.contains(action)).toList();
     }
 
     /** @param isRepeated whether an earlier delivery has recorded the command or query */
@@ -105,16 +105,16 @@ final class DeliveryPlan {
                 && !wasHandled
                 && answers.count() == 0
                 && !recordsChanges
-                && scheduled.steps(List.of()).isEmpty()) return true;
-        if (!steps.isReady()) return false;
+                && scheduled.actions(List.of()).isEmpty()) return true;
+        if (!actions.isReady()) return false;
         var results = new ArrayList<>(answers.unstored(answers.count()));
-        var added = unrecorded(scheduled.steps(steps.recorded()));
-        if (wasHandled || hasExpired || steps.startsAgain() && !added.isEmpty()) throw handledBefore();
+        var added = unrecorded(scheduled.actions(actions.recorded()));
+        if (wasHandled || hasExpired || actions.startsAgain() && !added.isEmpty()) throw handledBefore();
         if (!added.isEmpty() && !mayAdd()) throw differs(describe(added.get(0)));
         if (context.isForced()) missing().forEach(scheduled::withdraw);
-        if (recordsChanges) results.addAll(scheduled.unrecorded(steps));
+        if (recordsChanges) results.addAll(scheduled.unrecorded(actions));
         if (added.isEmpty() && results.isEmpty()) return true;
-        steps.add(added, results, null);
+        actions.add(added, results, null);
         return false;
     }
 
@@ -138,20 +138,20 @@ final class DeliveryPlan {
     }
 
     HandledBefore handledBefore() {
-        return new HandledBefore(context.scheduled().changesAsIn(steps));
+        return new HandledBefore(context.scheduled().changesAsIn(actions));
     }
 
     private List<PlannedStep> missing() {
-        return steps.missing(context.scheduled().steps(steps.recorded()));
+        return actions.missing(context.scheduled().actions(actions.recorded()));
     }
 
-    private String describe(PlannedStep step) {
-        if (step.getReceiver().equals(StepRun.RECEIVER))
-            return "the step \"" + step.getName().substring(1) + "\""
-                    + steps.otherKeyOf(step)
+    private String describe(PlannedStep action) {
+        if (action.getReceiver().equals(StepRun.RECEIVER))
+            return "the step \"" + action.getName().substring(1) + "\""
+                    + actions.otherKeyOf(action)
                             .map(key -> " of an earlier release, which had the key " + key)
                             .orElse("");
-        return (step.getDigest().isEmpty() ? "a command" : "a scheduled " + step.getMethod()) + " for "
-                + step.getReceiver();
+        return (action.getDigest().isEmpty() ? "a command" : "a scheduled " + action.getMethod()) + " for "
+                + action.getReceiver();
     }
 }

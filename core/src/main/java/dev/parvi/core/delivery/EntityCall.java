@@ -33,7 +33,7 @@ final class EntityCall {
     record Scope(
             WorkerHost host,
             DeliveryContext context,
-            StepLog steps,
+            ActionLog actions,
             RecordedAnswers answers,
             DeliveryPlan plan,
             Map<String, RefusedCommand> earlierRejections) {}
@@ -59,12 +59,12 @@ final class EntityCall {
 
     private boolean isAnswerRecorded;
 
-    /** The uptime from which the step is stored first. Operators see a command that waits only from then on. */
+    /** The uptime from which the action is stored first. Operators see a command that waits only from then on. */
     private long carriesUntil;
 
     private boolean isCarrying;
 
-    /** The outcome of an attempt that has carried its step. It counts when the step is known to be stored. */
+    /** The outcome of an attempt that has carried its action. It counts when the action is known to be stored. */
     private @Nullable CommandOutcome early;
 
     EntityCall(Scope scope, EntityCommand command) {
@@ -72,9 +72,9 @@ final class EntityCall {
         this.context = scope.context;
         this.answersBefore = scope.answers.count();
         this.command = command;
-        var mayCarryStep =
-                scope.host.carriesSteps() && command.request().getSerializedSize() <= StepLog.CARRIED_BYTES_MAX;
-        this.carriesUntil = mayCarryStep ? Tick.NEVER : 0;
+        var mayCarryAction =
+                scope.host.carriesActions() && command.request().getSerializedSize() <= ActionLog.CARRIED_BYTES_MAX;
+        this.carriesUntil = mayCarryAction ? Tick.NEVER : 0;
     }
 
     CompletableFuture<CommandOutcome> answer() {
@@ -108,9 +108,9 @@ final class EntityCall {
     }
 
     /**
-     * Starts an attempt. Returns what must be recorded first if it cannot start yet. The log of steps must be ready.
+     * Starts an attempt. Returns what must be recorded first if it cannot start yet. The log of actions must be ready.
      *
-     * @param isAlone whether nothing else needs the log, which has to wait for an attempt that carries its step
+     * @param isAlone whether nothing else needs the log, which has to wait for an attempt that carries its action
      */
     @Nullable
     Intent start(Tick now, boolean isAlone) {
@@ -121,9 +121,9 @@ final class EntityCall {
         if (tried.isEmpty()
                 && attempts == 0
                 && context.hasDerivedKey(command)
-                && (context.isForced() || scope.steps.isRenumbered())) tryNextNumber();
+                && (context.isForced() || scope.actions.isRenumbered())) tryNextNumber();
         var intent = new Intent(
-                step(),
+                action(),
                 answersBefore,
                 describe(),
                 isAlone && now.uptime() < carriesUntil ? append -> carry(append, now) : null);
@@ -132,19 +132,19 @@ final class EntityCall {
         return null;
     }
 
-    private CompletableFuture<Boolean> carry(LogAppend step, Tick now) {
+    private CompletableFuture<Boolean> carry(LogAppend action, Tick now) {
         isCarrying = true;
         carriesUntil = Math.min(carriesUntil, now.after(RetryPolicy.ATTEMPT_MAX));
-        return send(command.withStep(step.toStep()), now).handle((outcome, failure) -> isNew(outcome));
+        return send(command.withStep(action.toStep()), now).handle((outcome, failure) -> isNew(outcome));
     }
 
-    /** Only this outcome shows that the receiver has decided the command in this attempt, and so has stored its step. */
+    /** Only this outcome shows that the receiver has decided the command in this attempt, and so has stored its action. */
     private static boolean isNew(@Nullable CommandOutcome outcome) {
         return outcome instanceof CommandOutcome.Completed completed && !completed.replayed();
     }
 
     /**
-     * Returns whether the result of an attempt with a step counts. After a failure, the next attempt carries the step again: a separate write would
+     * Returns whether the result of an attempt with an action counts. After a failure, the next attempt carries the action again: a separate write would
      * fence the first one if it is still on its way, and restart its receiver.
      */
     private boolean onCarried(CommandOutcome outcome) {
@@ -162,8 +162,8 @@ final class EntityCall {
      */
     private void tryNextNumber() {
         var receiver = command.entity();
-        var recorded = scope.steps.recordedFor(receiver).stream()
-                .filter(step -> step.getName().matches("/\\d+/"))
+        var recorded = scope.actions.recordedFor(receiver).stream()
+                .filter(action -> action.getName().matches("/\\d+/"))
                 .map(PlannedStep::getName);
         var withoutKey = command.withKey("", false);
         command = Stream.concat(recorded, Stream.iterate(0, n -> n + 1).map(n -> "/" + n + "/"))
@@ -175,7 +175,7 @@ final class EntityCall {
         early = null;
     }
 
-    private PlannedStep step() {
+    private PlannedStep action() {
         var key = command.idempotencyKey();
         var origin = context.origin().name();
         var start = origin.length();
@@ -191,7 +191,7 @@ final class EntityCall {
 
     /**
      * Gets the answer to a query. An entity whose data can be removed stores its reply itself, under a key of this delivery, because a copy in the log of
-     * steps would outlive it.
+     * actions would outlive it.
      */
     private void ask(Tick now) {
         if (question.isEmpty()) {
@@ -199,7 +199,7 @@ final class EntityCall {
             var recorded = scope.answers.recorded(question);
             isAnswerRecorded = recorded != null;
             // The type has got an option for removals since. A new answer may differ, so it must not lead to other
-            // steps.
+            // actions.
             if (recorded != null && recorded.getResultCase() == StepResult.ResultCase.RESULT_NOT_SET) {
                 scope.plan.onExpired();
                 send(now);
@@ -288,13 +288,13 @@ final class EntityCall {
         if (command.method().isQuery()) askAgain(verdict);
         else if (verdict.wasHandled()) throw scope.plan.handledBefore();
         // The outcome of a key that the consumer has chosen may have been that of another event.
-        else if (!context.hasDerivedKey(command) && scope.steps.isMissing(step()) && !context.isForced())
+        else if (!context.hasDerivedKey(command) && scope.actions.isMissing(action()) && !context.isForced())
             throw new Withheld(
                     "the key of " + describe() + " has expired, and an earlier delivery may have executed it");
         else command = verdict.later();
     }
 
-    /** A consumer that rebuilds a view needs an answer. It may differ from the removed one, so it must not lead to other steps. */
+    /** A consumer that rebuilds a view needs an answer. It may differ from the removed one, so it must not lead to other actions. */
     private void askAgain(HandledMarks.Verdict verdict) {
         var isLost = isAnswerRecorded && verdict.wasHandled();
         if (isLost) scope.plan.onExpired();
@@ -302,7 +302,8 @@ final class EntityCall {
     }
 
     private void onOutcome(CommandOutcome outcome) {
-        scope.plan.onOutcome(command, outcome, question.isEmpty() ? scope.steps.onRepeated(step()) : isAnswerRecorded);
+        scope.plan.onOutcome(
+                command, outcome, question.isEmpty() ? scope.actions.onRepeated(action()) : isAnswerRecorded);
         if (!question.isEmpty() && !isAnswerRecorded) record(outcome);
     }
 

@@ -10,4 +10,4 @@ import org.jspecify.annotations.Nullable;
  * @param description names it for an operator
  * @param carrier null if the record must be stored first
  */
-record Intent(PlannedStep step, int answersBefore, String description, StepLog.@Nullable Carrier carrier) {}
+record Intent(PlannedStep action, int answersBefore, String description, ActionLog.@Nullable Carrier carrier) {}

@@ -30,10 +30,10 @@ final class ListRead {
     }
 
     /** Returns whether the consumer gets its page. Throws if it cannot be read. */
-    boolean hasEnded(WorkerHost host, Logs.Entry event, StepLog steps, RecordedAnswers answers) {
+    boolean hasEnded(WorkerHost host, Logs.Entry event, ActionLog actions, RecordedAnswers answers) {
         if (name.isEmpty()) name = answers.nameOf(request);
         if (reading == null) {
-            if (!steps.isReady()) return false;
+            if (!actions.isReady()) return false;
             var recorded = answers.recorded(name);
             if (recorded != null) return end(repeat(recorded.getList(), host, event));
             reading = host.watch(pages.read(host.client(), request));

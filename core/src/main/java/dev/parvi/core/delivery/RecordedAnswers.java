@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * a consumer that throws until another entity is ready must get a new answer at its next delivery. Only {@link #count} is thread-safe.
  */
 final class RecordedAnswers {
-    private final StepLog steps;
+    private final ActionLog actions;
     private final Map<String, Integer> asked = new HashMap<>();
 
     /** The answers that were not taken from the log, in the order in which the consumer got them. */
@@ -30,8 +30,8 @@ final class RecordedAnswers {
 
     private boolean replacesRecorded;
 
-    RecordedAnswers(StepLog steps) {
-        this.steps = steps;
+    RecordedAnswers(ActionLog actions) {
+        this.actions = actions;
     }
 
     /** Returns the name of the answer. A query with another request gets a new answer. */
@@ -76,7 +76,7 @@ final class RecordedAnswers {
     }
 
     private @Nullable StepResult last(String name) {
-        var results = steps.resultsOf(name);
+        var results = actions.resultsOf(name);
         return results.isEmpty() ? null : results.get(results.size() - 1);
     }
 

@@ -37,7 +37,7 @@ final class ScheduledCommands {
     private static final char NAMED = '=';
     private static final String UNNAMED = "#";
 
-    /** The name of the results in the log of steps that are changes of timers. */
+    /** The name of the results in the log of actions that are changes of timers. */
     private static final String RECORDED = "@";
 
     private final String consumer;
@@ -96,8 +96,8 @@ final class ScheduledCommands {
     }
 
     /** Cancels the command that an earlier delivery of the event has scheduled, unless this one has replaced it. */
-    synchronized void withdraw(PlannedStep step) {
-        if (!step.getDigest().isEmpty() && !changes.containsKey(step.getName())) put(step.getName(), null);
+    synchronized void withdraw(PlannedStep action) {
+        if (!action.getDigest().isEmpty() && !changes.containsKey(action.getName())) put(action.getName(), null);
     }
 
     synchronized boolean isEmpty() {
@@ -119,8 +119,8 @@ final class ScheduledCommands {
     }
 
     /** Returns the changes by name that differ from the recorded ones, in the form in which they are recorded. */
-    synchronized List<StepResult> unrecorded(StepLog steps) {
-        var recorded = recorded(steps);
+    synchronized List<StepResult> unrecorded(ActionLog actions) {
+        var recorded = recorded(actions);
         return changes().stream()
                 .filter(change -> !change.name().equals(Change.ALL) && !change.equals(recorded.get(change.name())))
                 .map(change -> StepResult.newBuilder()
@@ -134,16 +134,16 @@ final class ScheduledCommands {
     }
 
     /** Returns the changes that earlier deliveries have made, in place of those of this one. */
-    synchronized List<Change> changesAsIn(StepLog steps) {
+    synchronized List<Change> changesAsIn(ActionLog actions) {
         var all = new ArrayList<Change>();
         if (changes.containsKey(Change.ALL)) all.add(Change.cancel(entity, Change.ALL, revision));
-        all.addAll(recorded(steps).values());
+        all.addAll(recorded(actions).values());
         return all;
     }
 
-    private Map<String, Change> recorded(StepLog steps) {
+    private Map<String, Change> recorded(ActionLog actions) {
         var last = new LinkedHashMap<String, Change>();
-        for (var result : steps.resultsOf(RECORDED)) {
+        for (var result : actions.resultsOf(RECORDED)) {
             var timer = result.getTimer();
             last.put(
                     timer.getName(),
@@ -167,35 +167,35 @@ final class ScheduledCommands {
      * Returns the commands that are scheduled so far, in the form in which deliveries are compared. First, each unnamed command gets the number that
      * it had in an earlier delivery, or one that none had: with the key of another command, it would let that one take effect again.
      */
-    synchronized List<PlannedStep> steps(Collection<PlannedStep> earlier) {
+    synchronized List<PlannedStep> actions(Collection<PlannedStep> earlier) {
         if (changes.isEmpty()) return List.of();
         var unclaimed = new LinkedHashSet<>(earlier);
-        var moved = steps().stream()
-                .filter(step -> !unclaimed.remove(step) && step.getName().startsWith(UNNAMED))
+        var moved = actions().stream()
+                .filter(action -> !unclaimed.remove(action) && action.getName().startsWith(UNNAMED))
                 .toList();
-        if (earlier.isEmpty() || moved.isEmpty()) return steps();
+        if (earlier.isEmpty() || moved.isEmpty()) return actions();
         var used = earlier.stream().map(PlannedStep::getName).collect(Collectors.toSet());
         var commands = moved.stream()
-                .map(step -> Objects.requireNonNull(changes.remove(step.getName())))
+                .map(action -> Objects.requireNonNull(changes.remove(action.getName())))
                 .toList();
         var added = new LinkedHashMap<PlannedStep, Scheduled>();
         for (var n = 0; n < moved.size(); n++) {
-            var step = moved.get(n);
+            var action = moved.get(n);
             var same = unclaimed.stream()
                     .filter(other -> other.getName().startsWith(UNNAMED)
                             && other.equals(
-                                    step.toBuilder().setName(other.getName()).build()))
+                                    action.toBuilder().setName(other.getName()).build()))
                     .findFirst();
             same.ifPresent(unclaimed::remove);
             if (same.isPresent()) put(same.get().getName(), commands.get(n));
-            else added.put(step, commands.get(n));
+            else added.put(action, commands.get(n));
         }
-        added.forEach((step, scheduled) ->
-                put(used.contains(step.getName()) ? nextName(scheduled.command, used) : step.getName(), scheduled));
-        return steps();
+        added.forEach((action, scheduled) ->
+                put(used.contains(action.getName()) ? nextName(scheduled.command, used) : action.getName(), scheduled));
+        return actions();
     }
 
-    private List<PlannedStep> steps() {
+    private List<PlannedStep> actions() {
         var all = new ArrayList<PlannedStep>();
         changes.forEach((name, scheduled) -> {
             if (scheduled == null) return;

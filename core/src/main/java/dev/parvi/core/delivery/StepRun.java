@@ -31,7 +31,7 @@ final class StepRun {
 
     private final WorkerHost host;
     private final Activity delivery;
-    private final StepLog steps;
+    private final ActionLog actions;
     private final DurableStep<?> step;
     private final int answersBefore;
     private final CompletableFuture<StepResult> result = new CompletableFuture<>();
@@ -41,10 +41,10 @@ final class StepRun {
     private long endsAt = Tick.NEVER;
 
     /** @param answersBefore the number of answers that the consumer had got when it called the step */
-    StepRun(WorkerHost host, Activity delivery, StepLog steps, DurableStep<?> step, int answersBefore) {
+    StepRun(WorkerHost host, Activity delivery, ActionLog actions, DurableStep<?> step, int answersBefore) {
         this.host = host;
         this.delivery = delivery;
-        this.steps = steps;
+        this.actions = actions;
         this.step = step;
         this.answersBefore = answersBefore;
     }
@@ -57,7 +57,7 @@ final class StepRun {
         var planned = PlannedStep.newBuilder()
                 .setReceiver(RECEIVER)
                 .setName(step.storedName())
-                .setMethod(steps.formOfKey());
+                .setMethod(actions.formOfKey());
         return new Intent(planned.build(), answersBefore, step.toString(), null);
     }
 
@@ -68,11 +68,11 @@ final class StepRun {
             if (attempt.complete(step.timedOut(number))) interrupt.run();
         }
         endsAt = Tick.NEVER;
-        if (!steps.isReady()) return false;
-        var recorded = steps.resultsOf(step.storedName());
+        if (!actions.isReady()) return false;
+        var recorded = actions.resultsOf(step.storedName());
         var readable = recorded.stream().filter(step::canRead).findFirst();
         if (readable.isPresent()) {
-            steps.onRepeated(intent().step());
+            actions.onRepeated(intent().action());
             host.run(() -> result.complete(readable.get()));
             return true;
         }
@@ -89,7 +89,7 @@ final class StepRun {
             if (!recorded.contains(own)) {
                 if (own.hasFailure())
                     delivery.run(() -> host.observer().onGivenUp(context.key(), step.toString(), own.getFailure()));
-                steps.add(List.of(), List.of(own), null);
+                actions.add(List.of(), List.of(own), null);
                 return false;
             }
             failure = Objects.requireNonNull(ended.join().failure());
@@ -101,8 +101,8 @@ final class StepRun {
 
     /** Returns whether the step has neither an attempt nor a result in the log. Throws if it has one that this release cannot read. */
     boolean needsAttempt(boolean isForced) {
-        if (attempt != null || !steps.isReady()) return false;
-        var recorded = steps.resultsOf(step.storedName());
+        if (attempt != null || !actions.isReady()) return false;
+        var recorded = actions.resultsOf(step.storedName());
         if (recorded.stream().anyMatch(step::canRead)) return false;
         for (var other : recorded)
             if (other.hasValue() && !isForced)
@@ -115,7 +115,7 @@ final class StepRun {
         var started = host.watch(new CompletableFuture<Attempt>());
         attempt = started;
         number = 1
-                + steps.resultsOf(step.storedName()).stream()
+                + actions.resultsOf(step.storedName()).stream()
                         .mapToInt(StepResult::getAttempt)
                         .max()
                         .orElse(0);

@@ -62,7 +62,7 @@ public interface WorkerHost {
     }
 
     /** Returns whether the receivers of the {@link #client} store {@link EntityCommand#step}, or refuse a command that has one. */
-    default boolean carriesSteps() {
+    default boolean carriesActions() {
         return false;
     }
 

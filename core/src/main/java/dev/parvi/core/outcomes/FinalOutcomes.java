@@ -140,7 +140,7 @@ final class FinalOutcomes<P> {
         abandonUndecided(pending -> owner.refuse(pending, new NotServing("the key could not be looked up")));
     }
 
-    /** Expired attempts that have a later one would fill the queue, and the step that they carry may be outdated. */
+    /** Expired attempts that have a later one would fill the queue, and the action that they carry may be outdated. */
     private void refuseReplaced() {
         var later = new HashSet<String>();
         for (var each = waiting.descendingIterator(); each.hasNext(); ) {
@@ -195,7 +195,7 @@ final class FinalOutcomes<P> {
         var commands = List.copyOf(lookingUp);
         lookingUp.clear();
         var round = new Round();
-        // The step is registered before the decisions, so that it waits only for the events before them.
+        // The task is registered before the decisions, so that it waits only for the events before them.
         var earlierStored = new CompletableFuture<Void>();
         sequencer.whenStored(() -> earlierStored.complete(null));
         var later = new ArrayList<P>();
@@ -222,7 +222,7 @@ final class FinalOutcomes<P> {
 
     private void storeTogether(Round round) {
         var next = round.read.next(round.before.revision(), round.outcomes, List.of());
-        var companions = new ArrayList<>(round.steps.values());
+        var companions = new ArrayList<>(round.actions.values());
         companions.add(next.append());
         sequencer.append(round.events, companions, round.before);
         sequencer.whenStored(() -> {
@@ -267,7 +267,7 @@ final class FinalOutcomes<P> {
         private final Set<String> keys = new HashSet<>();
 
         /** By log, those that the decided commands have carried. */
-        private final Map<String, LogAppend> steps = new LinkedHashMap<>(2);
+        private final Map<String, LogAppend> actions = new LinkedHashMap<>(2);
 
         private long bytes;
         private int decided;
@@ -276,14 +276,14 @@ final class FinalOutcomes<P> {
         boolean add(P pending) {
             if (bytes > ROUND_BYTES_MAX || events.size() > ROUND_EVENTS_MAX) return false;
             var command = owner.command(pending);
-            var step = LogAppend.carriedBy(command);
-            if (step != null && steps.containsKey(step.log())) return false;
+            var action = LogAppend.carriedBy(command);
+            if (action != null && actions.containsKey(action.log())) return false;
             var decision = owner.decide(pending);
             decided++;
             if (decision instanceof Decision.Append append) {
                 keys.add(command.idempotencyKey());
                 events.addAll(append.events());
-                if (step != null) steps.put(step.log(), step);
+                if (action != null) actions.put(action.log(), action);
                 append.events().forEach(event -> bytes += event.getSerializedSize());
                 sequencer.answer(pending, append.outcome(), append.events().size());
                 return true;
@@ -303,7 +303,7 @@ final class FinalOutcomes<P> {
                 outcomes.add(pipeline.isDeleted() ? OutcomeRecords.erased(record) : record);
                 keys.add(command.idempotencyKey());
             }
-            if (step != null) steps.put(step.log(), step);
+            if (action != null) actions.put(action.log(), action);
             bytes += record.getSerializedSize();
             unstored.add(new Answer<>(pending, outcome));
             return true;
@@ -327,7 +327,7 @@ final class FinalOutcomes<P> {
                     ? CompletableFuture.completedFuture(revision)
                     : owner.logs().head(owner.entity());
             return head.thenCompose(stored -> stored == revision
-                    ? read.next(revision, outcomes, events).store(List.copyOf(steps.values()))
+                    ? read.next(revision, outcomes, events).store(List.copyOf(actions.values()))
                     : CompletableFuture.completedFuture(Optional.empty()));
         }
     }

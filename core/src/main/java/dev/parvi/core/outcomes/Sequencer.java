@@ -80,7 +80,7 @@ public final class Sequencer<P> {
         stored = revision;
         while (!waiting.isEmpty() && waiting.getFirst().revision <= stored) {
             var next = waiting.removeFirst();
-            if (next.step != null) next.step.run();
+            if (next.task != null) next.task.run();
             else owner.answer(Objects.requireNonNull(next.pending), Objects.requireNonNull(next.outcome), next.events);
         }
     }
@@ -196,10 +196,10 @@ public final class Sequencer<P> {
         else waiting.addLast(new Waiting<>(pipeline.revision(), pending, outcome, events, null));
     }
 
-    /** Runs the step when everything that is decided so far is stored. */
-    void whenStored(Runnable step) {
-        if (waiting.isEmpty() && stored == pipeline.revision()) step.run();
-        else waiting.addLast(new Waiting<>(pipeline.revision(), null, null, 0, step));
+    /** Runs the task when everything that is decided so far is stored. */
+    void whenStored(Runnable task) {
+        if (waiting.isEmpty() && stored == pipeline.revision()) task.run();
+        else waiting.addLast(new Waiting<>(pipeline.revision(), null, null, 0, task));
     }
 
     /** Stores the events that have just led from this version to the current one. */
@@ -239,11 +239,11 @@ public final class Sequencer<P> {
         return KeySpelling.unquoted(owner.command(pending).idempotencyKey());
     }
 
-    /** An outcome or a step that waits until this revision is stored. */
+    /** An outcome or a task that waits until this revision is stored. */
     private record Waiting<P>(
             long revision,
             @Nullable P pending,
             @Nullable CommandOutcome outcome,
             int events,
-            @Nullable Runnable step) {}
+            @Nullable Runnable task) {}
 }

@@ -16,7 +16,7 @@
  * </ol>
  *
  * <p><b>In one transaction.</b> A store that {@link dev.parvi.core.logs.Logs#appendsTogether} takes an empty entry of the second log as a
- * <i>companion</i> of the events: both are stored, or neither. The step that a command carries is a further companion.
+ * <i>companion</i> of the events: both are stored, or neither. The record that a command carries for its delivery is a further companion.
  *
  * <p><b>With an intent.</b> On other stores, and in earlier releases, the entry contains the events as an <i>intent</i>. The owner appends them to the
  * entity afterwards. Both kinds of owner may share an entity, because each settles an open intent that it finds, and adds an entry with each decision.

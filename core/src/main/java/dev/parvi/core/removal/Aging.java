@@ -97,11 +97,11 @@ public final class Aging {
     }
 
     private CompletableFuture<Void> each(
-            List<DeliveryStore.Extent> logs, Function<DeliveryStore.Extent, CompletableFuture<Void>> step) {
+            List<DeliveryStore.Extent> logs, Function<DeliveryStore.Extent, CompletableFuture<Void>> task) {
         return Futures.atOnce(
                 logs,
                 Remover.PARALLEL,
-                log -> Futures.done().thenCompose(begun -> step.apply(log)).handle((done, failure) -> {
+                log -> Futures.done().thenCompose(begun -> task.apply(log)).handle((done, failure) -> {
                     if (failure != null) problems.putIfAbsent(log.log(), Failures.cause(failure));
                     return null;
                 }));

@@ -1,6 +1,6 @@
 package dev.parvi.core.removal;
 
-import dev.parvi.core.delivery.StepLog;
+import dev.parvi.core.delivery.ActionLog;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.logs.RemovalReason;
@@ -93,7 +93,7 @@ record RemovalPlan(Removal removal, DeliveryStore.Extent log, DataKind kind, lon
             case DECISIONS, OLD_ENTRIES, OF_CLIENTS -> unless(others.senderOf(entry), upTo(entry.revision()));
             case OF_EVENTS, REPLIES ->
                 unless(
-                        others.obstacle(writer(), StepLog.placeOf(entry)),
+                        others.obstacle(writer(), ActionLog.placeOf(entry)),
                         stage == Stage.LEADING && rule() == DataKind.Rule.OF_EVENTS
                                 ? upTo(entry.revision())
                                 : at(log.head(), Stage.REWRITING));
@@ -121,7 +121,7 @@ record RemovalPlan(Removal removal, DeliveryStore.Extent log, DataKind kind, lon
             // Other senders would take the rejection by the deleted entity for the outcome of their command.
             case OF_CLIENTS ->
                 removal.isDeleted() && RemovedKeys.isOfClient(entry.event().getOutcome());
-            case OF_EVENTS -> StepLog.placeOf(entry) < removal.place();
+            case OF_EVENTS -> ActionLog.placeOf(entry) < removal.place();
             case REPLIES ->
                 entry.has(PlannedSteps.getDefaultInstance())
                         && entry.payload(PlannedSteps.getDefaultInstance()).getResultsList().stream()

@@ -1,6 +1,6 @@
 package dev.parvi.core.removal;
 
-import dev.parvi.core.delivery.StepLog;
+import dev.parvi.core.delivery.ActionLog;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.positions.DeliveryStore;
@@ -107,7 +107,7 @@ final class Remover {
             return job.pages(store, log, log.head(), page -> {
                         var before = Objects.requireNonNull(plan.get());
                         for (var entry : page)
-                            if (before.kind() == DataKind.STEPS && StepLog.followsOnlyFences(entry))
+                            if (before.kind() == DataKind.STEPS && ActionLog.followsOnlyFences(entry))
                                 job.onlyFences.put(entry.log(), entry.revision());
                         return progress.read(
                                         job.removal.entity(), before.needsReceivers(page), before.readers(page), copies)
@@ -163,7 +163,7 @@ final class Remover {
                             .sum();
                     return store.head(log)
                             .thenCompose(head -> LogPages.scan(store, log, known + 1, head, entry -> {
-                                        if (StepLog.placeOf(entry) < removal.place()) throw removal.interrupted();
+                                        if (ActionLog.placeOf(entry) < removal.place()) throw removal.interrupted();
                                         return true;
                                     })
                                     .thenCompose(read ->
@@ -179,7 +179,9 @@ final class Remover {
                 && job.plans.stream().anyMatch(plan -> plan.log().log().equals(log) && plan.last() == head);
         return LogPages.first(store, removal.entity(), removal.place(), Long.MAX_VALUE)
                 .thenCompose(first -> store.append(
-                        log, head, List.of(StepLog.fenceBefore(first.orElseThrow(), followsOnlyFences ? head + 1 : 0))))
+                        log,
+                        head,
+                        List.of(ActionLog.fenceBefore(first.orElseThrow(), followsOnlyFences ? head + 1 : 0))))
                 .thenCompose(isStored -> {
                     if (!isStored) throw removal.interrupted();
                     return isAlone ? store.erase(log, head + 1) : Futures.done();

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Delivers its {@linkplain dev.parvi.core.positions.Workers share} of the events of one consumer, and sends the commands of their timers.
  *
  * <p>The worker repeats one cycle: read a page, wait for its deliveries, store the changes of timers, store the position. At any time it waits for
- * one step of this cycle. Deliveries and timers continue during all of them. A hint ends the wait for deliveries, and the position then stays behind
+ * one phase of this cycle. Deliveries and timers continue during all of them. A hint ends the wait for deliveries, and the position then stays behind
  * until they have ended.
  */
 public final class Worker implements WorkerLoop {
@@ -69,7 +69,7 @@ public final class Worker implements WorkerLoop {
     private final int number;
     private final WorkerHost host;
     private final Map<String, Delivery> outdated = new LinkedHashMap<>();
-    private Step step = new Pause(0, this::load);
+    private Phase phase = new Pause(0, this::load);
     private @Nullable Run run;
     private boolean isStopping;
     private boolean hasEnded;
@@ -82,21 +82,21 @@ public final class Worker implements WorkerLoop {
     }
 
     /** What the cycle waits for, and what it does next. */
-    private sealed interface Step {}
+    private sealed interface Phase {}
 
-    private record Pause(long until, Consumer<Tick> then) implements Step {}
+    private record Pause(long until, Consumer<Tick> then) implements Phase {}
 
     /** At the end of the feed. */
-    private record Idle(long since, Run run) implements Step {}
+    private record Idle(long since, Run run) implements Phase {}
 
-    private record Request<T>(CompletableFuture<T> result, BiConsumer<T, Tick> then) implements Step {
+    private record Request<T>(CompletableFuture<T> result, BiConsumer<T, Tick> then) implements Phase {
         void finish(Tick now) {
             then.accept(result.join(), now);
         }
     }
 
     /** For the deliveries of a page, or for those that are running before the worker ends. */
-    private record Deliveries(long until, Consumer<Tick> then) implements Step {}
+    private record Deliveries(long until, Consumer<Tick> then) implements Phase {}
 
     @Override
     public long advance(Tick now) {
@@ -132,22 +132,22 @@ public final class Worker implements WorkerLoop {
                     .onBlocked(
                             Part.EVENTS, "failed, and continues from its stored position: " + Failures.cause(failure));
         abandon();
-        step = new Pause(now.after(FAILURE_PAUSE), this::load);
+        phase = new Pause(now.after(FAILURE_PAUSE), this::load);
         return now.uptime();
     }
 
     private long advanceCycle(Tick now) {
-        if (step instanceof Request<?> request) {
+        if (phase instanceof Request<?> request) {
             if (!request.result.isDone()) return Tick.NEVER;
             request.finish(now);
-        } else if (step instanceof Pause pause) {
+        } else if (phase instanceof Pause pause) {
             if (pause.until > now.uptime() && !isStopping) return pause.until;
             pause.then.accept(now);
-        } else if (step instanceof Idle idle) {
+        } else if (phase instanceof Idle idle) {
             var until = idle.run.nextRead(idle.since);
             if (until > now.uptime() && !isStopping) return until;
             idle.run.check(now);
-        } else if (step instanceof Deliveries deliveries) {
+        } else if (phase instanceof Deliveries deliveries) {
             var isWaiting = run != null && (isStopping ? run.lanes.isRunning() : run.waitsForPage());
             if (deliveries.until > now.uptime() && isWaiting) return deliveries.until;
             deliveries.then.accept(now);
@@ -174,7 +174,7 @@ public final class Worker implements WorkerLoop {
     }
 
     private <T> void await(CompletableFuture<T> result, BiConsumer<T, Tick> then) {
-        step = new Request<>(host.watch(result), then);
+        phase = new Request<>(host.watch(result), then);
     }
 
     private void abandon() {
@@ -214,7 +214,7 @@ public final class Worker implements WorkerLoop {
 
     private void awaitReset(PositionLog log, Tick now) {
         host.observer().onProgress(Part.EVENTS);
-        step = new Pause(
+        phase = new Pause(
                 now.after(CHECKED_EVERY_IF_HELD),
                 due -> await(log.isOutdated(), (isOutdated, later) -> {
                     if (isOutdated || isStopping) load(later);
@@ -283,7 +283,7 @@ public final class Worker implements WorkerLoop {
 
         void read(Tick now) {
             if (isStopping) {
-                step = new Deliveries(now.after(SLOW), this::end);
+                phase = new Deliveries(now.after(SLOW), this::end);
                 return;
             }
             polling.onReading(now);
@@ -295,7 +295,7 @@ public final class Worker implements WorkerLoop {
                         .warn("holds " + lanes.size()
                                 + " entities, and reads no more events until some of them succeed or are skipped");
             if (isFull || lanes.readyCount() >= PAGE)
-                finishPage(later -> step = new Pause(later.uptime() + Polling.USUAL_MILLIS, this::check), 0, now);
+                finishPage(later -> phase = new Pause(later.uptime() + Polling.USUAL_MILLIS, this::check), 0, now);
             else await(page(now), Consumer::accept);
         }
 
@@ -335,14 +335,14 @@ public final class Worker implements WorkerLoop {
                 lanes.ahead().expire(begun.uptime() - DeliveryStore.FEED_DELAY_MAX.toMillis());
             if (page.isLast() && page.delayMillis() == 0) session.onFeedEnd();
             Consumer<Tick> next =
-                    later -> step = page.isLast() ? new Idle(later.uptime(), this) : new Pause(0, this::check);
+                    later -> phase = page.isLast() ? new Idle(later.uptime(), this) : new Pause(0, this::check);
             // Hints make pages small, and must not multiply the writes of the position.
             var ageMin = page.isLast()
                     ? Math.max(
                             polling.hasHadHint() ? Polling.USUAL_MILLIS : 0,
                             lanes.ahead().sizeBytes() / AHEAD_BYTES_PER_MILLI)
                     : 0;
-            step = new Deliveries(lanes.waitsUntil(), later -> finishPage(next, ageMin, later));
+            phase = new Deliveries(lanes.waitsUntil(), later -> finishPage(next, ageMin, later));
         }
 
         private long nextRead(long since) {

@@ -20,7 +20,7 @@
  *
  * <p><b>Repetition.</b> Any event may be delivered again, also by two workers at once. Commands have the same keys each time, and their receivers
  * store the first outcome ({@link dev.parvi.core.outcomes}). A receiver notices if a command has other content, but not if it goes elsewhere.
- * Each command is therefore recorded ({@code StepLog}). On an SQL store, a command that is alone carries this <i>step</i>, and its receiver stores it with
+ * Each command is therefore recorded ({@code ActionLog}). On an SQL store, a command that is alone carries this <i>action</i>, and its receiver stores it with
  * the outcome. Otherwise the sender stores it first. A new one is sent only after all recorded ones were repeated unchanged.
  *
  * <p><b>Results.</b> What could differ from one delivery to the next is recorded in the same log: the result of a step before the consumer gets it

@@ -21,7 +21,7 @@ class CarriedStepsTest {
     private final VirtualNode node = new VirtualNode();
 
     CarriedStepsTest() {
-        node.carriesSteps = true;
+        node.carriesActions = true;
         node.add("s", 1);
     }
 

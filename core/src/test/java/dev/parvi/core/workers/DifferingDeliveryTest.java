@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DifferingDeliveryTest {
     private final VirtualNode node = new VirtualNode();
 
-    DifferingDeliveryTest(boolean carriesSteps) {
-        node.carriesSteps = carriesSteps;
+    DifferingDeliveryTest(boolean carriesActions) {
+        node.carriesActions = carriesActions;
     }
 
     @Test

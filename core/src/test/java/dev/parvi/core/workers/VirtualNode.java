@@ -71,7 +71,7 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     EntityClient receiver = command -> CompletableFuture.completedFuture(ask(command));
     long clockErrorMillis;
     boolean getsAllHints;
-    boolean carriesSteps;
+    boolean carriesActions;
     long quietSince = Tick.NEVER;
     int handledEarly;
     boolean divides;
@@ -251,8 +251,8 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
     }
 
     @Override
-    public boolean carriesSteps() {
-        return carriesSteps;
+    public boolean carriesActions() {
+        return carriesActions;
     }
 
     @Override

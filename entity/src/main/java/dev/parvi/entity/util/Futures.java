@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Sequences of asynchronous steps. */
+/** Sequences of asynchronous tasks. */
 public final class Futures {
     private Futures() {}
 
@@ -15,41 +15,41 @@ public final class Futures {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Runs the step for each element when that for the one before has succeeded. */
-    public static <T> CompletableFuture<Void> inTurn(Collection<T> all, Function<T, CompletableFuture<Void>> step) {
+    /** Runs the task for each element when that for the one before has succeeded. */
+    public static <T> CompletableFuture<Void> inTurn(Collection<T> all, Function<T, CompletableFuture<Void>> task) {
         var done = done();
-        for (var each : all) done = done.thenCompose(before -> step.apply(each));
+        for (var each : all) done = done.thenCompose(before -> task.apply(each));
         return done;
     }
 
-    /** Runs the step for each element, for this many at a time. */
+    /** Runs the task for each element, for this many at a time. */
     public static <T> CompletableFuture<Void> atOnce(
-            Collection<T> all, int max, Function<T, CompletableFuture<Void>> step) {
+            Collection<T> all, int max, Function<T, CompletableFuture<Void>> task) {
         var left = new ConcurrentLinkedQueue<>(all);
         return CompletableFuture.allOf(Stream.generate(() -> repeat(() -> {
                     var next = left.poll();
                     return next == null
                             ? CompletableFuture.completedFuture(false)
-                            : step.apply(next).thenApply(done -> true);
+                            : task.apply(next).thenApply(done -> true);
                 }))
                 .limit(Math.min(max, all.size()))
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Runs the step again as long as it returns true. Steps that are complete at once do not grow the stack. */
-    public static CompletableFuture<Void> repeat(Supplier<CompletableFuture<Boolean>> step) {
+    /** Runs the task again as long as it returns true. Tasks that are complete at once do not grow the stack. */
+    public static CompletableFuture<Void> repeat(Supplier<CompletableFuture<Boolean>> task) {
         var end = new CompletableFuture<Void>();
-        repeat(step, end);
+        repeat(task, end);
         return end;
     }
 
-    private static void repeat(Supplier<CompletableFuture<Boolean>> step, CompletableFuture<Void> end) {
-        var next = done().thenCompose(begun -> step.get());
+    private static void repeat(Supplier<CompletableFuture<Boolean>> task, CompletableFuture<Void> end) {
+        var next = done().thenCompose(begun -> task.get());
         while (next.isDone() && !next.isCompletedExceptionally() && next.join())
-            next = done().thenCompose(begun -> step.get());
+            next = done().thenCompose(begun -> task.get());
         var unused = next.whenComplete((continues, failure) -> {
             if (failure != null) end.completeExceptionally(failure);
-            else if (continues) repeat(step, end);
+            else if (continues) repeat(task, end);
             else end.complete(null);
         });
     }

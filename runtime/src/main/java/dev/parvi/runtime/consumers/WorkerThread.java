@@ -114,7 +114,7 @@ final class WorkerThread extends NodeHost implements Runnable {
     }
 
     @Override
-    public boolean carriesSteps() {
+    public boolean carriesActions() {
         return store().appendsTogether();
     }
 

@@ -1,7 +1,7 @@
 package dev.parvi.testkit.simulation;
 
+import dev.parvi.core.delivery.ActionLog;
 import dev.parvi.core.delivery.DeliveryContext;
-import dev.parvi.core.delivery.StepLog;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RetryPolicy;
@@ -122,7 +122,7 @@ final class Checks {
                 loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity
                         + (isEntity ? " twice" : ", and has another outcome too"));
         if (!isEntity) return;
-        requireStep(entity, outcome);
+        requireAction(entity, outcome);
         for (var earlier : disk.history(DataKind.OUTCOMES.logOf(entity)))
             if (isSameCommand(earlier.event().getOutcome(), outcome, false))
                 loop.fail("the key " + outcome.getIdempotencyKey() + " was applied to " + entity
@@ -130,7 +130,7 @@ final class Checks {
     }
 
     /** A command that takes effect without its step could be replaced by another one in a changed delivery. */
-    private void requireStep(String receiver, OutcomeRecord outcome) {
+    private void requireAction(String receiver, OutcomeRecord outcome) {
         var origin = Origin.of(outcome);
         var event = origin.event().orElse(null);
         var parts = DERIVED_KEY.matcher(outcome.getIdempotencyKey());
@@ -372,7 +372,7 @@ final class Checks {
         for (var log : disk.logs())
             if (DataKind.of(log) == DataKind.STEPS)
                 for (var entry : disk.remaining(log))
-                    if (StepLog.placeOf(entry) < disk.forgotten(DataKind.entityOf(log)))
+                    if (ActionLog.placeOf(entry) < disk.forgotten(DataKind.entityOf(log)))
                         return log + " has steps of deleted or erased events";
         return null;
     }

@@ -34,8 +34,8 @@ final class EntityCopy extends MemoryEntity {
     }
 
     @Override
-    void execute(Runnable step) {
-        node.after(0, step);
+    void execute(Runnable task) {
+        node.after(0, task);
     }
 
     @Override

@@ -53,8 +53,8 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
         this.sequencer = new Sequencer<>(this, pipeline);
     }
 
-    /** Runs a step on the thread of the entity, after the current one. */
-    abstract void execute(Runnable step);
+    /** Runs a task on the thread of the entity, after the current one. */
+    abstract void execute(Runnable task);
 
     abstract void onStopped(Throwable cause);
 

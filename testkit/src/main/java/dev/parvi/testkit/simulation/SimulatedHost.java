@@ -73,7 +73,7 @@ class SimulatedHost implements TurnHost, WorkerHost.Observer {
     }
 
     @Override
-    public boolean carriesSteps() {
+    public boolean carriesActions() {
         return store().appendsTogether();
     }
 

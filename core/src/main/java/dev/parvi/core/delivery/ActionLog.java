@@ -23,10 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all deliveries of one event have sent, scheduled and run, and the results that they have got. Each is stored before or with its effect, in one
+ * The <i>actions</i> of all deliveries of one event, which are their commands, timers and steps, and the results that they have got. Each is stored before or with its effect, in one
  * log for each consumer and entity, which fences deliveries that run at the same time. Nothing is read for an event without any. Not thread-safe.
  */
-public final class StepLog {
+public final class ActionLog {
     /** Follows the revision in the key of an entry if the consumer got the state in place of the event. */
     private static final String OF_START = "s";
 
@@ -46,7 +46,7 @@ public final class StepLog {
 
     private final Map<String, List<PlannedStep>> byReceiver = new HashMap<>();
 
-    /** The steps of other deliveries that this one has not repeated yet. */
+    /** The actions of other deliveries that this one has not repeated yet. */
     private final Set<PlannedStep> missing = new LinkedHashSet<>();
 
     /** By name, oldest first. */
@@ -59,7 +59,7 @@ public final class StepLog {
     private boolean isRenumbered;
     private boolean hasOtherEntries;
 
-    StepLog(WorkerHost host, String consumer, DeliveryContext context) {
+    ActionLog(WorkerHost host, String consumer, DeliveryContext context) {
         this.host = host;
         this.log = DataKind.STEPS.logOf(consumer, context.stored().log());
         this.consumer = consumer;
@@ -77,10 +77,10 @@ public final class StepLog {
     }
 
     /** Returns the key with which an earlier release has begun the step, if it differs. */
-    Optional<String> otherKeyOf(PlannedStep step) {
-        if (step.getMethod().equals(formOfKey())) return Optional.empty();
+    Optional<String> otherKeyOf(PlannedStep action) {
+        if (action.getMethod().equals(formOfKey())) return Optional.empty();
         return Optional.of(
-                step.getMethod().isEmpty() ? context.origin().name() : EventKeys.of(consumer, context.stored()));
+                action.getMethod().isEmpty() ? context.origin().name() : EventKeys.of(consumer, context.stored()));
     }
 
     /** Returns the place of the event that an entry follows from. A damaged entry has none, and counts as the earliest. */
@@ -90,10 +90,10 @@ public final class StepLog {
     }
 
     /**
-     * Returns an entry without steps for the first event that a purge leaves. It fences the deliveries of removed events that have read the log.
+     * Returns an entry without actions for the first event that a purge leaves. It fences the deliveries of removed events that have read the log.
      * A consumer that lacks these events starts from the state at this one, so the entry has that key.
      *
-     * @param place that of the fence if the log has had only fences, which must not pass for steps; otherwise 0
+     * @param place that of the fence if the log has had only fences, which must not pass for actions; otherwise 0
      */
     public static EventRecord fenceBefore(Logs.Entry first, long place) {
         var fence = entry(
@@ -110,8 +110,8 @@ public final class StepLog {
         return entry.event().getOutcome().getRevision() == entry.revision();
     }
 
-    private static EventRecord entry(PlannedSteps steps, String key, long millis) {
-        return Logs.event(steps)
+    private static EventRecord entry(PlannedSteps actions, String key, long millis) {
+        return Logs.event(actions)
                 .setTimeMillis(millis)
                 .setOutcome(OutcomeRecord.newBuilder().setIdempotencyKey(key))
                 .build();
@@ -143,7 +143,7 @@ public final class StepLog {
                         .thenApply(found -> () -> onRead(stored, found)));
     }
 
-    /** A replaced worker may still deliver an event that was removed with its steps. Events are removed first, so they are read last. */
+    /** A replaced worker may still deliver an event that was removed with its actions. Events are removed first, so they are read last. */
     private CompletableFuture<List<Logs.Entry>> find(long stored) {
         var event = context.stored();
         return host.store()
@@ -169,7 +169,7 @@ public final class StepLog {
     private void onRead(long stored, List<Logs.Entry> found) {
         head = stored;
         var fences = found.stream()
-                .filter(StepLog::followsOnlyFences)
+                .filter(ActionLog::followsOnlyFences)
                 .mapToLong(Logs.Entry::revision)
                 .max()
                 .orElse(0);
@@ -180,7 +180,8 @@ public final class StepLog {
             var planned = entry.payload(PlannedSteps.getDefaultInstance());
             isRenumbered |= planned.getRenumbered();
             planned.getResultsList().forEach(this::onStored);
-            for (var step : planned.getStepsList()) if (record(step) && !repeated.contains(step)) missing.add(step);
+            for (var action : planned.getStepsList())
+                if (record(action) && !repeated.contains(action)) missing.add(action);
         }
     }
 
@@ -192,18 +193,18 @@ public final class StepLog {
         return results.getOrDefault(name, List.of());
     }
 
-    boolean contains(PlannedStep step) {
-        return recorded.contains(step);
+    boolean contains(PlannedStep action) {
+        return recorded.contains(action);
     }
 
-    /** Returns whether the consumer gets the state of an entity whose events it has had with steps, which must not take effect a second time. */
+    /** Returns whether the consumer gets the state of an entity whose events it has had with actions, which must not take effect a second time. */
     boolean startsAgain() {
         return context.startsFromState() && hasOtherEntries;
     }
 
-    /** Returns whether another delivery has stored a step that this one has not completed. */
-    boolean isMissing(PlannedStep step) {
-        return missing.contains(step);
+    /** Returns whether another delivery has stored an action that this one has not completed. */
+    boolean isMissing(PlannedStep action) {
+        return missing.contains(action);
     }
 
     /** Returns whether the numbers in the keys of commands may differ from their order. */
@@ -211,35 +212,37 @@ public final class StepLog {
         return isRenumbered;
     }
 
-    /** Records that this delivery has completed a step without a difference. Returns whether another delivery has stored it. */
-    boolean onRepeated(PlannedStep step) {
-        repeated.add(step);
-        return missing.remove(step);
+    /** Records that this delivery has completed an action without a difference. Returns whether another delivery has stored it. */
+    boolean onRepeated(PlannedStep action) {
+        repeated.add(action);
+        return missing.remove(action);
     }
 
-    /** Returns the steps for one receiver, in the order in which they were stored. */
+    /** Returns the actions for one receiver, in the order in which they were stored. */
     List<PlannedStep> recordedFor(String receiver) {
         return byReceiver.getOrDefault(receiver, List.of());
     }
 
-    private boolean record(PlannedStep step) {
-        var isNew = recorded.add(step);
+    private boolean record(PlannedStep action) {
+        var isNew = recorded.add(action);
         if (isNew)
             byReceiver
-                    .computeIfAbsent(step.getReceiver(), first -> new ArrayList<>(1))
-                    .add(step);
+                    .computeIfAbsent(action.getReceiver(), first -> new ArrayList<>(1))
+                    .add(action);
         return isNew;
     }
 
-    /** Returns all steps, in the order in which they were stored. */
+    /** Returns all actions, in the order in which they were stored. */
     Collection<PlannedStep> recorded() {
         return recorded;
     }
 
-    /** Returns the steps of other deliveries that this one has not repeated. */
+    /** Returns the actions of other deliveries that this one has not repeated. */
     List<PlannedStep> missing(Collection<PlannedStep> scheduled) {
         var repeatedTimers = new HashSet<>(scheduled);
-        return missing.stream().filter(step -> !repeatedTimers.contains(step)).toList();
+        return missing.stream()
+                .filter(action -> !repeatedTimers.contains(action))
+                .toList();
     }
 
     /** Sends a command with an append to this log. */
@@ -250,11 +253,11 @@ public final class StepLog {
     }
 
     /**
-     * Starts to store results and then steps, or the first of them. If another delivery has stored some meanwhile, the log is read again instead.
+     * Starts to store results and then actions, or the first of them. If another delivery has stored some meanwhile, the log is read again instead.
      *
-     * @param carrier the command of the only step, if it can take the entry along
+     * @param carrier the command of the only action, if it can take the entry along
      */
-    void add(List<PlannedStep> steps, List<StepResult> added, @Nullable Carrier carrier) {
+    void add(List<PlannedStep> actions, List<StepResult> added, @Nullable Carrier carrier) {
         var entry = PlannedSteps.newBuilder().setRenumbered(context.isForced());
         var bytes = 0;
         for (var result : added) {
@@ -263,7 +266,7 @@ public final class StepLog {
             entry.addResults(result);
         }
         if (entry.getResultsCount() == added.size())
-            entry.addAllSteps(steps.subList(0, Math.min(steps.size(), APPENDED_MAX)));
+            entry.addAllSteps(actions.subList(0, Math.min(actions.size(), APPENDED_MAX)));
         var event = entry(entry.build(), key(), millis);
         var stored = carrier != null && entry.getStepsCount() == 1 && event.getSerializedSize() <= CARRIED_BYTES_MAX
                 ? carrier.carry(new LogAppend(log, head, List.of(event)))
