@@ -51,6 +51,7 @@ class MetricsReferenceTest {
             consumer.onStepRetried();
             ConsumerMetrics.showAge("wire", 1);
             consumer.showHeld("0-3", 1);
+            consumer.showStopped("0-3", false);
             ConsumerMetrics.showLag("follow-ups", 1);
             var backup = new BackupMetrics();
             backup.showConfigured();
