@@ -115,6 +115,39 @@ public interface ProcessContext extends EntityClient {
     void sleepUntil(Instant time);
 
     /**
+     * Waits for the first of several signals and times. Of the signals that have arrived, it takes the oldest, even if a time is over. The others are
+     * kept for later waits. Without a time, it waits for ever.
+     *
+     * <pre>{@code
+     * var first = process.first(ON_UPGRADE, ON_STOP, process.until(due));
+     * if (first.value() instanceof Upgrade upgrade) ...
+     * }</pre>
+     */
+    default First first(Awaitable... any) {
+        throw new UnsupportedOperationException("this context cannot wait for the first of several");
+    }
+
+    /** Returns a time for {@link #first}. It does not wait. */
+    default Awaitable until(Instant time) {
+        return new Awaitable.Until(time);
+    }
+
+    /**
+     * Ends this run of the function as a return does, and begins another one with an empty journal: {@code return process.continueWith(next)}. Signals
+     * that wait and callers stay. Compensations and markers do not, and steps get new keys.
+     *
+     * @param request of the same type as the request of {@code Run}
+     */
+    default <R> R continueWith(Message request) {
+        throw new UnsupportedOperationException("this context cannot continue");
+    }
+
+    /** Returns a log that begins each line with the id of the process, and is silent while the function is replayed. Steps may use it too. */
+    default System.Logger log() {
+        return System.getLogger(ProcessContext.class.getName());
+    }
+
+    /**
      * Makes a call for each item, 64 at a time, and returns their results in the order of the items. If a future fails with a rejection, that is
      * thrown after the others of its group have ended, and no further group begins.
      *

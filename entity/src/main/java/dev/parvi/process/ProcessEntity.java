@@ -29,6 +29,7 @@ import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessTurn;
 import dev.parvi.protobuf.ProcessWrite;
 import dev.parvi.protobuf.schema.ProcessService;
+import java.time.Instant;
 import java.util.List;
 
 /** Stores a process. The generator writes its subclasses. Not for applications. */
@@ -127,7 +128,10 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
         if (state.hasWait())
             info.setWaitsFor((awaited.getKind() == Kind.STEP ? "attempt " + (awaited.getAttempts() + 1) + " of " : "")
                     + Calls.describe(awaited));
-        if (state.hasWait() && awaited.getKind() != Kind.PROCESS)
+        if (state.hasWait()
+                && awaited.getKind() != Kind.PROCESS
+                && !(awaited.getKind() == Kind.SIGNAL
+                        && state.getWait().getUntil().equals(Calls.timestamp(Instant.MAX))))
             info.setWaitsUntil(state.getWait().getUntil());
         for (var signal : state.getSignalsList())
             if (signal.getKind() == Kind.SIGNAL) info.addUnusedSignals(signal.getName());

@@ -3,6 +3,9 @@ package dev.parvi.protobuf;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.compiler.PluginProtos.CodeGeneratorResponse;
 import dev.parvi.protobuf.schema.ProcessService;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
 
 /** Generates the base class of a process: its function, and a method that waits for each signal. */
 final class ProcessWriter {
@@ -11,6 +14,7 @@ final class ProcessWriter {
     private final EntityModel process;
     private final Sources sources = new Sources();
     private final JavaSource java;
+    private final Set<String> constants = new HashSet<>();
 
     ProcessWriter(EntityModel process, ProtoFiles files) {
         this.process = process;
@@ -60,5 +64,25 @@ final class ProcessWriter {
         java.line("return awaitSignal(process, \"" + method.getName() + "\", " + signal
                         + ".getDefaultInstance(), timeout);")
                 .close();
+        var constant = "ON_"
+                + method.getName().replaceAll("([a-z0-9])([A-Z])", "$1_$2").toUpperCase(Locale.ROOT);
+        // Rpcs may differ only in their case.
+        while (!constants.add(constant)) constant += "_";
+        var optional = java.name("java.util", "Optional");
+        var awaitable = java.name(PACKAGE, "Awaitable");
+        java.line("")
+                .javadoc(
+                        "",
+                        "Takes the oldest signal {@code " + method.getName() + "}, or waits for one until this time.");
+        java.open("protected static " + optional + "<" + signal + "> await" + Character.toUpperCase(name.charAt(0))
+                + name.substring(1) + "(" + java.name(PACKAGE, "ProcessContext") + " process, "
+                + java.name("java.time", "Instant") + " deadline)");
+        java.line("var first = process.first(" + constant + ", process.until(deadline));")
+                .line("return first.is(" + constant + ") ? " + optional + ".of((" + signal + ") first.value()) : "
+                        + optional + ".empty();")
+                .close();
+        java.line("").javadoc("", "The signal {@code " + method.getName() + "}, for {@code process.first}.");
+        java.line("public static final " + awaitable + " " + constant + " = new " + awaitable + ".Signal(\""
+                + method.getName() + "\", " + signal + ".getDefaultInstance());");
     }
 }

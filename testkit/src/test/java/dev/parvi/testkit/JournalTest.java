@@ -223,6 +223,48 @@ final class JournalTest {
     }
 
     @Test
+    void a_deadline_does_not_move_with_the_time_at_which_its_wait_begins() {
+        start("e", process -> {
+            process.sleep(ofHours(1));
+            log.add(process.first(
+                            Errand.ON_NUDGE,
+                            process.until(START.plus(ofDays(1))),
+                            process.until(START.plus(ofHours(2))))
+                    .value()
+                    .toString());
+        });
+        entities.advance(ofHours(2));
+
+        assertThat(log).containsExactly("2026-01-01T02:00:00Z");
+    }
+
+    @Test
+    void a_new_run_keeps_signals_and_has_new_keys_markers_and_compensations() {
+        errand.replace((request, process) -> {
+            process.sleep(ofHours(1));
+            return process.continueWith(request);
+        });
+        errands.start("e", NOTHING);
+        errands.nudge("e", note("", 1));
+        errands.nudge("e", note("", 2));
+        errand.replace((request, process) -> {
+            if (process.isAfter("new")) {
+                reserve(process);
+                process.step("charge", key -> log.add(key));
+                add(process, "nudged", ((Note) process.first(Errand.ON_NUDGE).value()).getAmount());
+            } else process.sleep(ofHours(1));
+            return process.continueWith(request);
+        });
+        entities.advance(ofDays(3));
+        assertThat(errands.get("e").hasWaitsUntil()).isFalse();
+        errands.cancel("e");
+
+        assertThat(log).hasSize(3).doesNotHaveDuplicates();
+        assertThat(List.of(amount("nudged"), amount("a"))).containsExactly(3L, 2L);
+        assertThat(errands.get("e").getStatus()).isEqualTo(Status.CANCELLED);
+    }
+
+    @Test
     void a_step_can_reject() {
         start(
                 "e",

@@ -12,6 +12,7 @@ import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.protobuf.ProcessInfo.Status;
+import dev.parvi.protobuf.ProcessState;
 import dev.parvi.testkit.errands.Errand;
 import dev.parvi.testkit.errands.ErrandClient;
 import dev.parvi.testkit.errands.ErrandEntity;
@@ -61,6 +62,37 @@ final class ProcessSimulationTest {
             simulation(new Errand(this::pay))
                     .breaking(parts -> parts.delayJournal(Duration.ofMillis(millis)))
                     .run(SEEDS);
+    }
+
+    @Test
+    void a_process_that_continues_and_erases_its_earlier_runs_charges_each_run_once() {
+        var errand = new Errand((request, process) -> {
+            var run = process.id() + " " + request.getAmount();
+            process.first(
+                    Errand.ON_NUDGE, process.until(process.now().plusSeconds(request.getAmount() == 1 ? 90_000 : 2)));
+            process.step("charge", key -> provider.call(key, run));
+            JarClient.blocking(process).add(process.id(), note("", 1));
+            return request.getAmount() == 0 ? request : process.continueWith(note("", request.getAmount() - 1));
+        });
+        Simulation.of(new Jar())
+                .with(errand)
+                .provider(provider)
+                .horizon(Duration.ofHours(26))
+                .clients((client, random) -> {
+                    var id = "e" + random.nextInt(2);
+                    var started = ErrandClient.of(client).start(id, note("", 3));
+                    if (random.nextBoolean())
+                        started.thenRun(() -> ErrandClient.of(client).nudge(id, note("", 0)));
+                })
+                .invariant(world -> {
+                    var processes = world.states(ErrandEntity.TYPE).values();
+                    assertThat(processes).map(ProcessState::getStatus).containsOnly(Status.COMPLETED);
+                    assertThat(world.states(JarEntity.TYPE).values())
+                            .map(Note::getAmount)
+                            .containsOnly(4L);
+                    assertThat(provider.executed()).hasSize(4 * processes.size());
+                })
+                .run(SEEDS / 4);
     }
 
     @Test

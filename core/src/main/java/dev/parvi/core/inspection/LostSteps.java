@@ -101,7 +101,7 @@ public final class LostSteps {
         byProcess.forEach((process, events) -> {
             var name = nameIn(old, process).orElse(ByteString.EMPTY);
             var done = endedInJournal(process);
-            var hasOtherKeys = hasOtherKeys(process, name);
+            var hasOtherKeys = nameIn(old, process).isPresent() && hasOtherKeys(process, name);
             var byKey = new LinkedHashMap<String, Step>();
             for (var event : events)
                 for (var call : stepsIn(event)) {

@@ -37,6 +37,7 @@ public record OtherEnd(String entity, ProcessInfo.Status before, ProcessInfo.Sta
         var bytes = entry.event().getCheckpoint().getState();
         return event.hasForgotten()
                         && StoredEvents.parsed(ProcessState.getDefaultInstance(), bytes) instanceof ProcessState state
+                        && state.hasEndedAt()
                 ? Optional.of(ProcessEnded.newBuilder()
                         .setStatus(state.getStatus())
                         .setResult(state.getResult())

@@ -133,10 +133,9 @@ final class CallJournal {
         if (!isChild && isCancelled() && (isWait || !calls.hasOutstanding())) throw endPart();
         var factor = part > 0 ? FOR_COMPENSATIONS : 1;
         if (!isChild && (passedCalls >= factor * CALLS_MAX || passedBytes >= factor * BYTES_MAX))
-            throw guard.hold(
-                    new Withheld(
-                            HoldReason.LIMIT_REACHED,
-                            "a process may have 10,000 calls, and 1 MiB with their replies; use forEach, or start further processes"));
+            throw guard.hold(new Withheld(
+                    HoldReason.LIMIT_REACHED,
+                    "a process may have 10,000 calls, and 1 MiB with their replies; use forEach or continueWith"));
         if (effects.isRehearsal()) throw endPart();
     }
 
@@ -264,6 +263,23 @@ final class CallJournal {
     Stop await(ProcessWait.Builder wait) {
         next.setWait(wait);
         return guard.stop(Stop.Kind.TURN, null);
+    }
+
+    /** Ends the run like a return, and lets the function begin again. */
+    Stop continueWith(ProcessCall run) {
+        if (part > 0)
+            throw guard.misuse(
+                    "a compensation cannot continue the process; catch the rejection in the function instead");
+        if (mustNotComplete() || isCancelled()) throw endPart();
+        requireMet("");
+        if (effects.isRehearsal()) throw endPart();
+        next.setRun(run);
+        return guard.stop(Stop.Kind.TURN, null);
+    }
+
+    /** Returns whether the code runs where it has not run before, as far as the journal shows. */
+    boolean isLive() {
+        return (start.isForced() || calls.firstUnmet() == null && list().firstUnmet() == null) && mayResume();
     }
 
     Stop endPart() {
@@ -412,7 +428,7 @@ final class CallJournal {
     }
 
     Instant now() {
-        var started = Calls.instant(state.getStartedAt());
+        var started = Calls.instant(state.getRuns() > 0 ? state.getRunStartedAt() : state.getStartedAt());
         return nowMillis > started.toEpochMilli() ? Instant.ofEpochMilli(nowMillis) : started;
     }
 }

@@ -2,6 +2,7 @@ package dev.parvi.core.process;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
@@ -9,20 +10,26 @@ import dev.parvi.entity.ResultValues;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.RecordedClient;
+import dev.parvi.process.Awaitable;
+import dev.parvi.process.First;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.SignalSource;
+import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
 import dev.parvi.protobuf.ProcessWait;
+import dev.parvi.protobuf.schema.ProcessService;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -168,6 +175,65 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     public <M extends Message> Optional<M> awaitSignal(String rpc, M prototype, Duration timeout) {
         var call = await(Kind.SIGNAL, rpc, Calls.lasting(timeout));
         return call.hasValue() ? Optional.of(journal.read(prototype, call)) : Optional.empty();
+    }
+
+    @Override
+    public First first(Awaitable... any) {
+        enterInOrder();
+        if (any.length == 0) throw guard.misuse("first needs a signal or a time");
+        var signals = new TreeMap<String, Awaitable.Signal>();
+        var end = Instant.MAX;
+        for (var each : any)
+            if (each instanceof Awaitable.Signal signal) signals.put(signal.rpc(), requireOwn(signal));
+            else if (each instanceof Awaitable.Until until && until.time().isBefore(end)) end = until.time();
+        if (signals.size() > 1) requireJournal("first with several signals");
+        var call = await(
+                signals.isEmpty() ? Kind.SLEEP : Kind.SIGNAL,
+                String.join(Calls.OR, signals.keySet()),
+                ProcessWait.newBuilder().setUntil(Calls.timestamp(end)));
+        if (!call.hasValue()) return new First(until(end), end);
+        var winner = Objects.requireNonNull(signals.get(Calls.signalOf(call)));
+        return new First(winner, journal.read(winner.prototype(), call));
+    }
+
+    private Awaitable.Signal requireOwn(Awaitable.Signal signal) {
+        var method = scope.start().process().type().method(signal.rpc());
+        if (method == null
+                || !ProcessService.isSignal(signal.rpc())
+                || !method.request().equals(signal.prototype()))
+            throw guard.misuse(
+                    signal.rpc() + " is a signal of another process; pass the constants of this one to first");
+        return signal;
+    }
+
+    @Override
+    public <R> R continueWith(Message request) {
+        enterInOrder();
+        requireJournal("continueWith");
+        var wanted = Calls.run(scope.start().process().type()).request().getDescriptorForType();
+        if (!request.getDescriptorForType().equals(wanted))
+            throw guard.misuse("continueWith needs a " + wanted.getFullName() + ", not a "
+                    + request.getDescriptorForType().getFullName());
+        if (request.getSerializedSize() > CallJournal.VALUE_BYTES_MAX)
+            throw guard.hold(new Withheld(
+                    HoldReason.LIMIT_REACHED,
+                    "the request of continueWith has more than 448 KiB; store the data in entities"));
+        throw journal.continueWith(Calls.answered(ProcessCall.newBuilder(), request)
+                .setDigest(scope.keys().next(request))
+                .build());
+    }
+
+    private void requireJournal(String what) {
+        if (!scope.start().state().getJournaled())
+            throw guard.misuse(what + " needs this release of Parvi on all nodes; complete the update");
+    }
+
+    @Override
+    public System.Logger log() {
+        return new ProcessLog(
+                System.getLogger(scope.start().process().getClass().getName()),
+                scope.start().entity(),
+                () -> guard.isLive(journal::isLive));
     }
 
     /** Only its time tells a wait from one that a release has added before it. */

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,13 @@ final class FunctionGuard {
     /** Each error is a new one, because try-with-resources cannot add an error to itself. */
     synchronized void requireRunning() {
         if (stop != null) throw new Stop(stop.kind, stop.getCause());
+    }
+
+    /** Returns whether the code of the current thread is a step, or a function that is not stopped and meets the condition. */
+    synchronized boolean isLive(BooleanSupplier ofFunction) {
+        return IN_STEP.get() == this
+                || !Thread.currentThread().equals(thread)
+                || stop == null && ofFunction.getAsBoolean();
     }
 
     /** Returns whether the code has made a call after its cancellation, as a {@code finally} block does. */

@@ -74,6 +74,10 @@ final class JournalEffects implements TurnEffects {
             if (isVisit) record.addVisits(call);
             else record.addCalls(call);
         }
+        if (bytes > 0 && bytes + write.getRun().getSerializedSize() > CallJournal.VALUE_BYTES_MAX && write.hasRun()) {
+            store(ProcessWrite.newBuilder().setRecord(record));
+            record.clear();
+        }
         if (whole.hasFailure()) record.setFailure(whole.getFailure());
         if (whole.hasHold()) record.setHold(whole.getHold());
         if (whole.hasAttempt()) record.setAttempt(whole.getAttempt());

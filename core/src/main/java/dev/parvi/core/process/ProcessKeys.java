@@ -1,6 +1,7 @@
 package dev.parvi.core.process;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.protobuf.ProcessCall;
@@ -22,6 +23,11 @@ record ProcessKeys(String entity, ByteString name) {
     /** Returns the start of the keys that name the events which the process causes. */
     String ofCauses() {
         return name.isEmpty() ? entity : hex(name);
+    }
+
+    /** Returns the name of the next run. It follows from all requests so far, so no key repeats. */
+    ByteString next(Message request) {
+        return digest("run/" + hex(OutcomeRecords.digest(request)));
     }
 
     String ofStep(ProcessCall step) {

@@ -90,6 +90,9 @@ final class ProcessSteps {
         if (call == null) {
             if (step.type != void.class) guard.guarded(() -> supported(step.type));
             journal.begin(asked, false);
+            // The event with the name of a later run may be erased before this one.
+            if (scope.start().state().getRuns() > 0)
+                asked.setStepKey(scope.keys().ofStep(asked.build()));
             call = journal.open(asked);
         } else if (Captures.differ(call.getCaptured(), asked.getCaptured()))
             throw guard.misuse(

@@ -3,6 +3,7 @@ package dev.parvi.core.process;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
+import com.google.protobuf.Timestamp;
 import dev.parvi.core.delivery.DeliveryContext;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
@@ -33,6 +34,7 @@ import java.util.Set;
 /** The consumer of a process type. It watches turns, sets the timers of waits, and passes results and cancellations between parents and children. */
 public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     private static final String TIMER = "wait";
+    private static final String TIMER_OF_RUNS = "runs";
 
     private final DurableProcess<?, ?> process;
 
@@ -70,18 +72,14 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         var own = EntityName.parse(context.stored().log());
         switch (event.getEventCase()) {
             case STARTED, CONTINUED, RESUMED -> {
+                if (event.getContinued().hasForgetsAt())
+                    forgetAt(event.getContinued().getForgetsAt(), TIMER_OF_RUNS, own, context);
                 if (ProcessEvents.beginsTurn(event))
                     context.await(
                             new TurnWatch(process, context, event.getContinued().getTurn()).watch());
                 else runInEarlierForm(context);
             }
-            case WAITING -> {
-                var state = context.state(ProcessState.class);
-                if (hasLeftChild(own, state, context)) return;
-                var turn = ProcessTurn.newBuilder().setNumber(state.getTurn()).build();
-                var unused = context.at(state.getWait().getUntil(), TIMER).ask(command(own, ".Wake", turn, context));
-                joinChild(own, state, context);
-            }
+            case WAITING -> onWaiting(own, context);
             case CANCEL_REQUESTED -> {
                 var state = context.state(ProcessState.class);
                 if (!hasLeftChild(own, state, context)) joinChild(own, state, context);
@@ -102,10 +100,8 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
             }
             case ENDED -> {
                 var ended = event.getEnded();
-                if (ended.hasForgetsAt()) {
-                    var unused = context.at(ended.getForgetsAt(), TIMER)
-                            .ask(command(own, ".Forget", Empty.getDefaultInstance(), context));
-                } else if (ended.getHasWaited()) context.cancel(TIMER);
+                if (ended.hasForgetsAt()) forgetAt(ended.getForgetsAt(), TIMER, own, context);
+                else if (ended.getHasWaited()) context.cancel(TIMER);
                 for (var parent : ended.getParentsList())
                     notify(EntityName.parse(parent), own, ended.getResult(), context);
             }
@@ -118,9 +114,25 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         }
     }
 
-    /** A process loses events only after its end. A parent that misses the result asks again within a day. */
+    /** A process that has erased its earlier runs may wait. After its end, a parent that misses the result asks again within a day. */
     @Override
-    protected void startedFromState(EventContext context) {}
+    protected void startedFromState(EventContext delivered) {
+        var context = (DeliveryContext) delivered;
+        if (context.state(ProcessState.class).hasWait())
+            onWaiting(EntityName.parse(context.stored().log()), context);
+    }
+
+    private void onWaiting(EntityName own, DeliveryContext context) {
+        var state = context.state(ProcessState.class);
+        if (hasLeftChild(own, state, context)) return;
+        var turn = ProcessTurn.newBuilder().setNumber(state.getTurn()).build();
+        var unused = context.at(state.getWait().getUntil(), TIMER).ask(command(own, ".Wake", turn, context));
+        joinChild(own, state, context);
+    }
+
+    private static void forgetAt(Timestamp time, String timer, EntityName own, DeliveryContext context) {
+        var unused = context.at(time, timer).ask(command(own, ".Forget", Empty.getDefaultInstance(), context));
+    }
 
     /** The event is delivered again after a crash or a reset. Other code must not add to a turn that has ended. */
     private void runInEarlierForm(DeliveryContext context) {

@@ -57,7 +57,7 @@ public final class StoredCalls {
 
     /** Returns the key that the code of a step has got. */
     public static String keyOf(String process, ByteString name, ProcessCall step) {
-        return new ProcessKeys(process, name).ofStep(step);
+        return step.getStepKey().isEmpty() ? new ProcessKeys(process, name).ofStep(step) : step.getStepKey();
     }
 
     /** Returns the name under which a turn in the earlier form records a step. */
@@ -115,6 +115,11 @@ public final class StoredCalls {
                 .setTime(state.getStartedAt())
                 .setText("the start")
                 .build()));
+        if (state.getRuns() > 0)
+            lines.add(ProcessLine.newBuilder()
+                    .setTime(state.getRunStartedAt())
+                    .setText("run " + (state.getRuns() + 1) + ", with a new request")
+                    .build());
         for (var place = 0; place <= state.getCallsCount(); place++) {
             for (var each : state.getInterventionsList())
                 if (each.getPlace() == place && each.getKind() != ProcessIntervention.Kind.KIND_UNSPECIFIED)
@@ -155,6 +160,7 @@ public final class StoredCalls {
     }
 
     private static String outcomeOf(ProcessCall call) {
+        if (!call.getSignal().isEmpty()) return ": " + call.getSignal();
         if (call.getCancelled()) return ": cancelled";
         if (Calls.isOpen(call)) return ": no result yet";
         if (!call.hasRejection())

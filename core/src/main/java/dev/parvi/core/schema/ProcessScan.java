@@ -16,6 +16,7 @@ import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.process.ProcessEntity;
+import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessInfo;
@@ -95,7 +96,7 @@ final class ProcessScan {
 
     private Optional<Kept> keptIn(String type, ProcessCall call) {
         return switch (call.getKind()) {
-            case SIGNAL -> Optional.of(new Kept(REQUESTS, type, call.getName(), call.getValue()));
+            case SIGNAL -> Optional.of(new Kept(REQUESTS, type, Calls.signalOf(call), call.getValue()));
             case PROCESS ->
                 Optional.of(new Kept(REPLIES, EntityName.parse(call.getName()).type(), RUN, call.getValue()));
             case COMMAND -> {

@@ -20,6 +20,9 @@ import java.util.Objects;
 
 /** Converts between the stored calls of a process and commands and their outcomes. */
 public final class Calls {
+    /** Separates the rpcs in the name of a wait for several signals. */
+    public static final String OR = " or ";
+
     /** A record must fit into a message between nodes. */
     private static final int REASON_LENGTH_MAX = 64 << 10;
 
@@ -77,6 +80,8 @@ public final class Calls {
     public static ProcessCall.Builder endedBy(ProcessCall.Builder wait, ProcessCall arrived) {
         if (arrived.hasRejection()) wait.setRejection(arrived.getRejection());
         else wait.setValue(arrived.getValue()).setShape(arrived.getShape());
+        if (wait.getKind() == ProcessCall.Kind.SIGNAL && !wait.getName().equals(arrived.getName()))
+            wait.setSignal(arrived.getName());
         return wait.setErasable(wait.getKind() == ProcessCall.Kind.PROCESS
                 && (arrived.hasRejection() || !arrived.getValue().isEmpty()));
     }
@@ -94,6 +99,11 @@ public final class Calls {
         return !hasOutcome(call) && !call.getCancelled() && !isTimed(call);
     }
 
+    /** Returns the rpc of a signal, or of the signal that has ended a wait. */
+    public static String signalOf(ProcessCall call) {
+        return call.getSignal().isEmpty() ? call.getName() : call.getSignal();
+    }
+
     public static boolean isTimed(ProcessCall call) {
         return call.getKind() == ProcessCall.Kind.SLEEP || call.getKind() == ProcessCall.Kind.SIGNAL;
     }
@@ -106,6 +116,7 @@ public final class Calls {
                 .clearErasable()
                 .clearShape()
                 .clearChosenKey()
+                .clearStepKey()
                 .clearCaptured()
                 .clearFanOut();
         if (call.hasValue()) rest.setValue(ByteString.EMPTY);

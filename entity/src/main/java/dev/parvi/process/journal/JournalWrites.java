@@ -60,8 +60,9 @@ public final class JournalWrites {
         }
         if (state.getStatus() == ProcessInfo.Status.STATUS_UNSPECIFIED)
             throw Rejection.of(Code.ALREADY_EXISTS, REMOVED);
+        var first = state.getRuns() == 0 ? state.getRequest() : state.getFirstRequest();
         if (state.getPrincipal().equals(context.principal())
-                && Calls.parse(request, state.getRequest()).equals(request)) return List.of();
+                && Calls.parse(request, first).equals(request)) return List.of();
         throw Rejection.of(
                 Code.ALREADY_EXISTS, "a process with this id was started with another request, or by another caller");
     }
@@ -92,6 +93,7 @@ public final class JournalWrites {
                                     .build()
                             : record));
         if (write.hasNextTurn()) events.add(waits.nextTurn());
+        if (write.hasRun()) events.add(restarted(write.getRun()));
         if (write.hasWait()) events.add(waits.begin(write.getWait()));
         if (write.hasEnd()) events.add(ended(write.getEnd().toBuilder().addAllCalls(record.getCallsList())));
         return events;
@@ -110,6 +112,15 @@ public final class JournalWrites {
                 ? ended(turn.getEnd().toBuilder())
                 : turn.hasWait() ? after.begin(turn.getWait()) : after.nextTurn();
         return turn.getCallsCount() > 0 || turn.getForced() ? List.of(advanced, next) : List.of(next);
+    }
+
+    private ProcessEvent restarted(ProcessCall run) {
+        var event = waits.nextTurn().toBuilder();
+        var continued = event.getContinuedBuilder()
+                .setRun(run.toBuilder().setTimeMillis(waits.now().toEpochMilli()));
+        if (!state.getForgetsRuns())
+            continued.setForgetsAt(Calls.timestamp(waits.now().plus(FORGOTTEN_AFTER)));
+        return event.build();
     }
 
     private ProcessEvent ended(ProcessEnded.Builder end) {

@@ -10,6 +10,7 @@ import dev.parvi.protobuf.ProcessRecord;
 import dev.parvi.protobuf.ProcessStarted;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessTurn;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.stream.IntStream;
 
@@ -22,10 +23,13 @@ public final class ProcessEvents {
         switch (event.getEventCase()) {
             case STARTED -> start(state, event.getStarted());
             case RECORDED -> record(state, event.getRecorded());
-            case CONTINUED ->
+            case CONTINUED -> {
                 resume(
                         state.setJournaled(true).setCancels(state.getCancelRequested()),
                         event.getContinued().getCall());
+                if (event.getContinued().hasRun())
+                    restart(state, event.getContinued().getRun());
+            }
             case ADVANCED -> advance(state, event.getAdvanced());
             case WAITING -> state.setWait(event.getWaiting()).setHasWaited(true).clearAttempt();
             case RESUMED -> resume(state, event.getResumed());
@@ -37,7 +41,8 @@ public final class ProcessEvents {
             case JOINED -> state.addParents(event.getJoined().getParent());
             case REPORTED -> state.setProgress(event.getReported().getProgress());
             case ENDED -> end(state, event.getEnded());
-            case DUE, FORGOTTEN -> {}
+            case FORGOTTEN -> state.clearForgetsRuns();
+            case DUE -> {}
             default -> throw new IllegalStateException("a later release of Parvi has stored this event");
         }
         return state.build();
@@ -51,6 +56,27 @@ public final class ProcessEvents {
                 .setRequestShape(started.getRun().getShape())
                 .setName(started.getRun().getDigest())
                 .setJournaled(started.hasRun());
+    }
+
+    /** Signals that wait, parents and a cancellation stay. */
+    private static void restart(ProcessState.Builder state, ProcessCall run) {
+        var signals = state.getSignalsList().stream()
+                .filter(each -> each.getKind() == ProcessCall.Kind.SIGNAL)
+                .toList();
+        if (state.getRuns() == 0) state.setFirstRequest(state.getRequest());
+        state.setRuns(state.getRuns() + 1)
+                .setRunStartedAt(Calls.timestamp(Instant.ofEpochMilli(run.getTimeMillis())))
+                .setForgetsRuns(true)
+                .setRequest(run.getValue())
+                .setRequestShape(run.getShape())
+                .setName(run.getDigest());
+        state.clearCalls()
+                .clearVisits()
+                .clearInterventions()
+                .clearWasForced()
+                .clearProgress()
+                .clearSignals()
+                .addAllSignals(signals);
     }
 
     public static ByteString requestOf(ProcessStarted started) {

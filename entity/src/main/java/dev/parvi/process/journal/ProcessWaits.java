@@ -117,7 +117,10 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
     }
 
     static boolean answers(ProcessCall arrived, ProcessCall awaited) {
-        return arrived.getKind() == awaited.getKind() && arrived.getName().equals(awaited.getName());
+        return arrived.getKind() == awaited.getKind()
+                && (awaited.getKind() == Kind.SIGNAL
+                        ? List.of(awaited.getName().split(Calls.OR, -1)).contains(arrived.getName())
+                        : arrived.getName().equals(awaited.getName()));
     }
 
     private List<ProcessEvent> endedBy(ProcessCall arrived) {

@@ -1,0 +1,13 @@
+package dev.parvi.process;
+
+/**
+ * What has ended the wait of {@link ProcessContext#first}.
+ *
+ * @param value the request of a signal, or the {@link java.time.Instant} of {@link ProcessContext#until}
+ */
+public record First(Awaitable winner, Object value) {
+    /** Returns whether this one has come first. It tells apart signals that have the same message. */
+    public boolean is(Awaitable one) {
+        return winner.equals(one);
+    }
+}
