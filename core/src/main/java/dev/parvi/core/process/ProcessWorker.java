@@ -137,8 +137,13 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     /** The event is delivered again after a crash or a reset. Other code must not add to a turn that has ended. */
     private void runInEarlierForm(DeliveryContext context) {
         if (context.sender().isFollowedBy(later -> ProcessEvents.endsTurn(StoredCalls.eventIn(later)))) return;
-        var start = new TurnRunner.Start(
-                hostOf(context), process, context.stored(), context.state(ProcessState.class), context.isForced());
+        var state = context.state(ProcessState.class);
+        // After a rollback, f717678 can end a wait that comes before the first record, although it cannot run the turn.
+        if (state.getJournaled()) {
+            context.await(new TurnWatch(process, context, state.getTurn()).watch());
+            return;
+        }
+        var start = new TurnRunner.Start(hostOf(context), process, context.stored(), state, context.isForced());
         context.await(TurnRunner.run(start, context.sender().activity(), new DeliveryEffects(start, context)));
     }
 
