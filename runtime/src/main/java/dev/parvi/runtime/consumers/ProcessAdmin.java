@@ -8,12 +8,14 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.HeldView;
 import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessProgress;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessView;
 import dev.parvi.protobuf.ProcessesView;
@@ -28,12 +30,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /** Lists, retries and ends processes for operators, without access rules. All methods block, and throw the failures of entities and lists. */
 public final class ProcessAdmin {
     private static final int PAGE = 100;
     private static final Duration COMMAND_MAX = Duration.ofSeconds(5);
+    private static final Duration ATTEMPT_MAX = Duration.ofSeconds(10);
+    private static final Duration ASKED_EVERY = Duration.ofMillis(100);
 
     private final Map<String, DurableProcess<?, ?>> byType = new TreeMap<>();
     private final EntityClient client;
@@ -127,6 +132,13 @@ public final class ProcessAdmin {
 
     /** Ends the wait, or the function or compensation that is held. */
     public void abandon(String type, String id) {
+        if (isInTurnWithoutHold(type, id) && isHeldByWorker(type, id)) {
+            resolve(type, id, Positions.Resolution.RETRY);
+            awaitHoldInJournal(type, id);
+            if (progress(type, id).filter(now -> !now.getOpen()).isPresent())
+                throw Rejection.of(
+                        Rejection.Code.FAILED_PRECONDITION, "the process has continued, and is no longer held");
+        }
         require(ask(type, id, ".Abandon"));
         resolve(type, id, Positions.Resolution.RETRY);
     }
@@ -134,8 +146,32 @@ public final class ProcessAdmin {
     /** Lets the next attempt of a held process repeat what only an operator may repeat, such as a compensation that has failed. */
     public void allowRetry(String process) {
         var name = EntityName.parse(process);
+        if (!byType.containsKey(name.type())) return;
+        awaitHoldInJournal(name.type(), name.id());
         // An owner of an earlier release rejects it, and has no such holds.
-        if (byType.containsKey(name.type())) Failures.await(ask(name.type(), name.id(), ".Retry"));
+        Failures.await(ask(name.type(), name.id(), ".Retry"));
+    }
+
+    /** Release {@code f717678} has stored a hold only in the position of its worker. The next attempt adds it to the journal, or ends the turn. */
+    private void awaitHoldInJournal(String type, String id) {
+        var begun = System.nanoTime();
+        while (isInTurnWithoutHold(type, id)
+                && !isHeldByWorker(type, id)
+                && System.nanoTime() - begun < ATTEMPT_MAX.toNanos()) LockSupport.parkNanos(ASKED_EVERY.toNanos());
+    }
+
+    private boolean isHeldByWorker(String type, String id) {
+        return held(type).containsKey(new EntityName(type, id).text());
+    }
+
+    private boolean isInTurnWithoutHold(String type, String id) {
+        return progress(type, id).filter(now -> now.getOpen() && !now.getHeld()).isPresent();
+    }
+
+    private Optional<ProcessProgress> progress(String type, String id) {
+        return Failures.await(ask(type, id, ".Progress")) instanceof CommandOutcome.Completed answer
+                ? Optional.of((ProcessProgress) answer.reply())
+                : Optional.empty();
     }
 
     /** Returns whether the process was held. */
