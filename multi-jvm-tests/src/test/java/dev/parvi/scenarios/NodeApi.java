@@ -35,6 +35,14 @@ record NodeApi(Supplier<String> url, Supplier<String> managementUrl) {
                 .ignoreExceptionsInstanceOf(IOException.class);
     }
 
+    JsonNode get(String path) {
+        return send("GET", url, path, "");
+    }
+
+    void post(String path, String body) {
+        send("POST", url, path, body);
+    }
+
     void deposit(String account, long amount) {
         send("POST", url, "/account/" + account + "/deposit", "{\"amount\":" + amount + "}");
     }

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,14 +44,22 @@ class ReleasedDataIT {
     /** Marks an answer that is given once a stored timer has fired. */
     private static final String AFTER_TIMER = "eventually";
 
+    /** In the data of f717678, {@code wire/waiting} waits for its approval at least until then. */
+    private static final Instant WIRE_WAITS_UNTIL = Instant.parse("2026-12-31T22:00:00Z");
+
+    /** From then on, a node may remove the wires that have ended in that data. */
+    private static final Instant WIRES_KEPT_UNTIL = Instant.parse("2027-03-30T22:00:00Z");
+
     @TempDir
     Path folder;
 
     /** After a restore, new events have other revisions, and lists wait for their indexes. */
     private boolean isRestored;
 
+    private boolean hasWires;
+
     @ParameterizedTest
-    @MethodSource("archives")
+    @MethodSource("archivesOfEachChange")
     void data_of_a_release_gives_the_same_answers(Path archive) throws Exception {
         check(archive, storeOf(archive) == TestStore.SQLITE);
     }
@@ -64,6 +73,7 @@ class ReleasedDataIT {
 
     private void check(Path archive, boolean withCopies) throws Exception {
         unpack(archive);
+        hasWires = archive.startsWith(RELEASED.resolve("f717678"));
         switch (storeOf(archive)) {
             case SQLITE -> {
                 open(this::requireWorking);
@@ -168,6 +178,13 @@ class ReleasedDataIT {
         }
     }
 
+    /** The long test opens the others: f717678 has the tables of 9e712a5, and all its kinds of records. */
+    static Stream<Path> archivesOfEachChange() throws IOException {
+        return archives().stream()
+                .filter(archive ->
+                        storeOf(archive) == TestStore.SQLITE || !archive.startsWith(RELEASED.resolve("9e712a5")));
+    }
+
     static Stream<Path> archivesOfServers() throws IOException {
         return archives().stream()
                 .filter(archive -> storeOf(archive) != TestStore.SQLITE)
@@ -232,6 +249,27 @@ class ReleasedDataIT {
         api.awaitIdleConsumers();
         assertThat(List.of(api.balance("from-new"), api.balance("to-new"))).containsExactly(30L, 70L);
         assertThat(differences(node, row -> true)).isEmpty();
+        if (hasWires) requireEndsOfWires(node);
+    }
+
+    /** The expected answers have the money of the wires that were in a turn. One more waits for its approval. */
+    private static void requireEndsOfWires(TestNode node) throws IOException {
+        var api = NodeApi.of(node);
+        TestNode.send("POST", node.url() + "/wire/waiting/approve", "{}");
+        var outcome = eventually()
+                .until(() -> api.get("/wire/waiting").at("/result/outcome").asText(), text -> !text.isEmpty());
+        if (Instant.now().isBefore(WIRE_WAITS_UNTIL)) assertThat(outcome).isEqualTo("COMPLETED");
+        assertThat(List.of(outcome, api.balance("wirer"), api.balance("approved")))
+                .isIn(List.of("COMPLETED", 299_970L, 200_000L), List.of("EXPIRED", 499_970L, 0L));
+        eventually()
+                .untilAsserted(() -> assertThat(api.get("/wire?status=RUNNING").path("entities"))
+                        .isEmpty());
+    }
+
+    private static boolean isRemovedWire(HttpResponse<String> answer) {
+        return answer.uri().getPath().startsWith("/wire/")
+                && Instant.now().isAfter(WIRES_KEPT_UNTIL)
+                && answer.body().contains("has ended, and was removed");
     }
 
     private List<String> differences(TestNode node, Predicate<JsonNode> isChosen) throws IOException {
@@ -244,7 +282,7 @@ class ReleasedDataIT {
                 continue;
             }
             var answer = ask(node, row.get("ask"));
-            if (!isKept(row, answer))
+            if (!isKept(row, answer) && !isRemovedWire(answer))
                 differences.add(row + "\nis now " + answer.statusCode() + " "
                         + answer.headers().map() + " " + answer.body());
         }
