@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replaces three nodes of an installed earlier release one after the other, while transfers are under way. Each transfer has accounts of its
+ * Replaces three nodes of release {@code 9e712a5} one after the other, while transfers are under way. Each transfer has accounts of its
  * own, and its payer gets enough money for several withdrawals, so the balances show each step that was repeated or left out.
  * Further clients do not retry, and use the nodes that are ready. A webhook shows whether an event gets two keys.
  */
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = EarlierReleaseScenario.FOLDER, matches = ".+")
 @NullMarked
 class EarlierReleaseScenario {
-    static final String FOLDER = "parvi.earlier-release";
+    static final String FOLDER = "parvi.release-9e712a5";
 
     private static final int NODES = 3;
     private static final int CLIENTS = 3;

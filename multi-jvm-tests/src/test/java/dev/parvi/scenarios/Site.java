@@ -94,7 +94,7 @@ final class Site implements AutoCloseable {
         return run;
     }
 
-    private List<String> options() {
+    List<String> options() {
         return settings.entrySet().stream().map(setting -> "--set=" + setting).toList();
     }
 

@@ -1,0 +1,115 @@
+package dev.parvi.scenarios;
+
+import static dev.parvi.scenarios.NodeApi.eventually;
+
+import dev.parvi.entity.Entity;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.scenarios.trades.Trade;
+import dev.parvi.scenarios.trades.TradeEntity;
+import dev.parvi.testkit.TestNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import org.jspecify.annotations.NullMarked;
+
+/** Nodes of an installed earlier release and of this one, which run the samples and {@link Trade} on one store. */
+@NullMarked
+final class TradeCluster implements AutoCloseable {
+    private final Path earlier;
+    private final Path folder;
+    private final Site site;
+    private final TradeProvider provider;
+    private final List<Node> nodes = new CopyOnWriteArrayList<>();
+
+    enum Age {
+        OLD,
+        NEW
+    }
+
+    /** @param name starts with its age */
+    record Node(String name, Process process, String url, String managementUrl) {
+        Node awaitReady() {
+            eventually()
+                    .failFast(name + " has ended", () -> !process.isAlive())
+                    .until(() ->
+                            TestNode.send("GET", managementUrl + "/ready", "").statusCode() == 200);
+            return this;
+        }
+
+        void kill() {
+            process.destroyForcibly().onExit().join();
+        }
+
+        void terminate() {
+            process.destroy();
+            eventually().until(() -> !process.isAlive());
+        }
+    }
+
+    TradeCluster(Path earlier, Path folder, Site site, TradeProvider provider) throws IOException {
+        this.earlier = earlier;
+        this.folder = folder;
+        this.site = site;
+        this.provider = provider;
+        pack(Files.createDirectories(folder.resolve("jars")).resolve("trades.jar"));
+    }
+
+    private static void pack(Path file) throws IOException {
+        var path = Trade.class.getPackageName().replace('.', '/');
+        try (var jar = new JarOutputStream(Files.newOutputStream(file));
+                var classes = Files.newDirectoryStream(Path.of("target", "test-classes", path))) {
+            jar.putNextEntry(new JarEntry("META-INF/services/" + EventConsumer.class.getName()));
+            jar.write(Trade.class.getName().getBytes(StandardCharsets.UTF_8));
+            jar.putNextEntry(new JarEntry("META-INF/services/" + Entity.class.getName()));
+            jar.write(TradeEntity.class.getName().getBytes(StandardCharsets.UTF_8));
+            for (var each : classes) {
+                jar.putNextEntry(new JarEntry(path + "/" + each.getFileName()));
+                Files.copy(each, jar);
+            }
+        }
+    }
+
+    /** Does not wait until the node is ready. */
+    Node start(Age age) throws IOException {
+        var name = age + "-" + nodes.size();
+        var port = TestNode.freePort();
+        var management = TestNode.freePort();
+        var arguments = new ArrayList<>(List.of(
+                "run",
+                "--stop-with-parent",
+                "--data=" + folder.resolve("data"),
+                "--port=" + port,
+                "--management-port=" + management,
+                "--entities=" + folder.resolve("jars"),
+                "--set=trade.provider=" + provider.urlFor(name),
+                "--set=trade.bugs=" + folder));
+        arguments.addAll(site.options());
+        if (age == Age.OLD) arguments.add("--entities=" + earlier.resolve("samples"));
+        var release = age == Age.OLD ? Release.installedIn(earlier) : Release.current();
+        var process = release.start(folder.resolve(name + ".log"), arguments);
+        var node = new Node(name, process, "http://127.0.0.1:" + port, "http://127.0.0.1:" + management);
+        nodes.add(node);
+        return node;
+    }
+
+    boolean hasOldNode() {
+        return nodes.stream().anyMatch(node -> node.process.isAlive() && node.name.startsWith(Age.OLD.name()));
+    }
+
+    Node anyNode() {
+        var alive = nodes.stream().filter(node -> node.process.isAlive()).toList();
+        return alive.get(ThreadLocalRandom.current().nextInt(alive.size()));
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(Node::kill);
+    }
+}
