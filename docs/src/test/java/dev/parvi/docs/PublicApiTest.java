@@ -13,9 +13,7 @@ import japicmp.cmp.JarArchiveComparatorOptions.OverrideCompatibilityChange;
 import japicmp.config.Options;
 import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
-import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
-import japicmp.model.JApiImplementedInterface;
 import japicmp.model.JApiMethod;
 import japicmp.model.JApiSemanticVersionLevel;
 import japicmp.output.stdout.StdoutOutputGenerator;
@@ -26,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -46,6 +45,7 @@ class PublicApiTest {
             "process.DurableProcess",
             "process.ProcessContext",
             "process.ProcessEntity",
+            "process.StepOutcome",
             "client.*",
             "node.*",
             "spring.*",
@@ -69,12 +69,22 @@ class PublicApiTest {
             "persistence.EventStore$LostCursor",
             "persistence.DamagedRecord");
 
-    /** Classes in offered packages that are public only for other packages of Parvi. No offered signature has them. */
-    private static final List<String> INTERNAL =
-            List.of("entity.InnerQueries", "entity.KeyTimes", "entity.OutcomeRecords", "entity.OwnEvents");
+    /** Classes in offered packages that are public only for other packages of Parvi. */
+    private static final List<String> INTERNAL = List.of(
+            "entity.ErasedReply",
+            "entity.InnerQueries",
+            "entity.KeyTimes",
+            "entity.Origin",
+            "entity.OutcomeRecords",
+            "entity.OwnEvents",
+            "entity.ResultValues",
+            "spring.StoppedApplication");
 
-    /** An internal interface without methods, which an offered exception had. */
-    private static final String MOVED_MARKER = "dev.parvi.entity.outcomes.Logs$Damaged";
+    /** Only Parvi has called these methods. Their classes are offered because generated code extends them. */
+    private static final String REMOVED_METHODS = String.join(
+            ";",
+            "dev.parvi.process.DurableProcess#rehearse(dev.parvi.protobuf.ProcessState,dev.parvi.process.ProcessHost)",
+            "dev.parvi.process.ProcessEntity#describe(dev.parvi.protobuf.ProcessCall)");
 
     private static final Predicate<String> IS_OFFERED =
             anyOf(OFFERED).and(anyOf(INTERNAL).negate());
@@ -151,7 +161,7 @@ class PublicApiTest {
         options.setOutputOnlyModifications(true);
         // Applications provide Spring, so it is not on this class path.
         options.addIgnoreMissingClassRegularExpression("org\\.springframework\\..*");
-        options.addIgnoreMissingClassRegularExpression(Pattern.quote(MOVED_MARKER));
+        options.addExcludeFromArgument(Optional.of(REMOVED_METHODS), false);
         var comparison = JarArchiveComparatorOptions.of(options);
         // Existing implementations override the new default.
         comparison.addOverrideCompatibilityChange(new OverrideCompatibilityChange(
@@ -160,25 +170,7 @@ class PublicApiTest {
                 .compare(new JApiCmpArchive(before.toFile(), "before"), new JApiCmpArchive(after.toFile(), "after")));
         classes.removeIf(type -> type.isSourceCompatible() && type.isBinaryCompatible());
         classes.removeIf(PublicApiTest::onlyAddsElementsWithDefaults);
-        classes.removeIf(PublicApiTest::onlyLosesMarker);
         return classes.isEmpty() ? "" : new StdoutOutputGenerator(options, classes).generate();
-    }
-
-    private static boolean onlyLosesMarker(JApiClass type) {
-        var broken = Stream.of(
-                        List.of(type.getSuperclass()),
-                        type.getInterfaces(),
-                        type.getConstructors(),
-                        type.getMethods(),
-                        type.getFields())
-                .<JApiCompatibility>flatMap(List::stream)
-                .filter(part -> !part.isSourceCompatible() || !part.isBinaryCompatible())
-                .toList();
-        return type.getCompatibilityChanges().stream()
-                        .allMatch(change -> change.isSourceCompatible() && change.isBinaryCompatible())
-                && broken.size() == 1
-                && broken.get(0) instanceof JApiImplementedInterface lost
-                && lost.getFullyQualifiedName().equals(MOVED_MARKER);
     }
 
     /** japicmp takes a new element of an annotation for an abstract method, although existing uses get its default. */
