@@ -201,7 +201,8 @@ final class EventStreamsTest {
     void idle_streams_send_heartbeats() {
         var quiet = streams(new StreamSettings(10, Duration.ofMillis(20), Duration.ofSeconds(1), 100));
         var stream = quiet.follow(query("a", 0)).runWith(Sink.queue(), system);
-        pull(stream);
+        // On a busy machine, a heartbeat may come before the first line.
+        while (!pull(stream).startsWith("retry:")) continue;
         assertThat(pull(stream)).isEqualTo(":\n\n");
         assertThat(pull(stream)).isEqualTo(":\n\n");
     }
