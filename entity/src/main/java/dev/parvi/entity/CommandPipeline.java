@@ -338,6 +338,9 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
     private Decision appendOwn(EntityCommand command, Instant now) {
         var expires = command.request() instanceof Expiry;
+        if (expires && isRunningProcess())
+            return new Decision.Answer(
+                    Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the process still runs, and has no timer"));
         var next = expires ? type.initialState() : state();
         return append(command, List.of(command.request()), next, Empty.getDefaultInstance(), expires, now);
     }
@@ -384,13 +387,17 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         return new Decision.Append(records, new CommandOutcome.Completed(shown, reply, false));
     }
 
+    private boolean isRunningProcess() {
+        return state() instanceof ProcessState process && process.getStatus() == ProcessInfo.Status.RUNNING;
+    }
+
     private Decision delete(EntityCommand command, Instant now) {
         var reply = Empty.getDefaultInstance();
         var after = revision() + 1;
         var shown = ShownRevision.of(after, nextGeneration()).value();
         if (revision() == 0)
             return new Decision.Answer(Rejection.of(Rejection.Code.NOT_FOUND, "there is nothing to delete"));
-        if (state() instanceof ProcessState process && process.getStatus() == ProcessInfo.Status.RUNNING)
+        if (isRunningProcess())
             return new Decision.Answer(
                     Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the process still runs; cancel it first"));
         var outcome = command.idempotencyKey().isEmpty() ? null : OutcomeRecords.of(command, reply, shown, now);

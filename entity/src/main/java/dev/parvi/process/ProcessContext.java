@@ -142,7 +142,7 @@ public interface ProcessContext extends EntityClient {
         throw new UnsupportedOperationException("this context cannot continue");
     }
 
-    /** Returns a log that begins each line with the id of the process, and is silent while the function is replayed. Steps may use it too. */
+    /** Returns a log that begins each line with the id of the process, and is silent while the function is replayed. Steps may use it too. A text with values is a {@link java.text.MessageFormat}. */
     default System.Logger log() {
         return System.getLogger(ProcessContext.class.getName());
     }

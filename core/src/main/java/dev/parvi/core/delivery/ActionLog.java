@@ -199,7 +199,7 @@ public final class ActionLog {
 
     /** Returns whether the consumer gets the state of an entity whose events it has had with actions, which must not take effect a second time. */
     boolean startsAgain() {
-        return context.startsFromState() && hasOtherEntries;
+        return context.startsFromState() && hasOtherEntries && !context.isRepeatable();
     }
 
     /** Returns whether another delivery has stored an action that this one has not completed. */

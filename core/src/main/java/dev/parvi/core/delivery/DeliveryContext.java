@@ -82,6 +82,7 @@ public final class DeliveryContext implements EventContext {
     private final Map<String, Boolean> markers = new ConcurrentHashMap<>();
     private volatile boolean hasAwaited;
     private volatile boolean isForced;
+    private volatile boolean isRepeatable;
     private volatile boolean startsFromState;
     private volatile @Nullable Message state;
 
@@ -425,6 +426,15 @@ public final class DeliveryContext implements EventContext {
 
     ScheduledCommands scheduled() {
         return scheduled;
+    }
+
+    /** Lets a start from the state take effect although the consumer has had actions for the entity, because they are safe to repeat. */
+    public void allowRepetition() {
+        isRepeatable = true;
+    }
+
+    boolean isRepeatable() {
+        return isRepeatable;
     }
 
     boolean hasAwaited() {

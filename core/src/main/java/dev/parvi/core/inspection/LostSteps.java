@@ -102,6 +102,11 @@ public final class LostSteps {
             var name = nameIn(old, process).orElse(ByteString.EMPTY);
             var done = endedInJournal(process);
             var hasOtherKeys = nameIn(old, process).isPresent() && hasOtherKeys(process, name);
+            // A process that has erased its events since the fork may have repeated the step before.
+            var first = events.get(0).revision();
+            var missing = at(current, process, first).isEmpty() && StoreRetries.get(() -> current.head(process)) > first
+                    ? Status.UNKNOWN
+                    : Status.LOST;
             var byKey = new LinkedHashMap<String, Step>();
             for (var event : events)
                 for (var call : stepsIn(event)) {
@@ -113,7 +118,7 @@ public final class LostSteps {
                                     call.getName(),
                                     key,
                                     StoredCalls.resultOf(call).orElse(null),
-                                    done.contains(key) ? Status.REPEATED : Status.LOST,
+                                    done.contains(key) ? Status.REPEATED : missing,
                                     hasOtherKeys));
                 }
             steps.addAll(byKey.values());

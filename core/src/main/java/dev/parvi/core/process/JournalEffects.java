@@ -96,7 +96,7 @@ final class JournalEffects implements TurnEffects {
     /** A write whose answer was lost is rejected like the write of a second runner. The worker then continues from the stored state. */
     private long store(ProcessWrite.Builder write) {
         var turn = start.state().getTurn();
-        var cause = new ProcessKeys(start.entity(), start.state().getName()).ofCauses() + "/"
+        var cause = new ProcessKeys(start.entity(), start.state()).ofCauses() + "/"
                 + (write.hasEnd() ? write.getEnd().getStatus() : turn + "." + records);
         var command = start.own(
                         ".Record", write.setTurn(turn).setRecords(records++).build())

@@ -10,6 +10,7 @@ import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Futures;
+import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.JournalWrites;
 import dev.parvi.protobuf.HoldReason;
@@ -90,7 +91,7 @@ final class ProcessCommands {
     /** @param awaitsEnd whether the outcome is the result of the process that the command starts */
     CompletableFuture<CommandOutcome> ask(EntityCommand command, boolean awaitsEnd) {
         var named = visit == null
-                ? named(command, partName(), counts, "")
+                ? named(command, partName() + scope.keys().useOf(command.entity()), counts, "")
                 : named(command, visit.fanOut, visit.counts, command.entity().equals(visit.entity) ? "" : visit.entity);
         var asked = new Asked(named, awaitsEnd, visit, new Deferred<>());
         if (group != null) group.add(asked);
@@ -214,6 +215,15 @@ final class ProcessCommands {
                             || rejection.message().equals(JournalWrites.REMOVED))) throw removed(command);
             Calls.rejected(call, rejection);
         } else Calls.answered(call, Calls.require(outcome));
+        if (scope.start().state().getRuns() > 0
+                && command.type().isRun(command.method())
+                && outcome instanceof CommandOutcome.Completed known
+                && new ShownRevision(known.revision()).place() > 1)
+            scope.start()
+                    .host()
+                    .observer()
+                    .onAdvice("a later run starts a " + command.type().name()
+                            + " that exists, so that child does not run again; give each run's child its own id");
         if (!isJournaled) call.clearShape();
         else if (call.getValue().size() > CallJournal.VALUE_BYTES_MAX)
             throw new Withheld(

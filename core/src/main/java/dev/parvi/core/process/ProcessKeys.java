@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessState;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Random;
@@ -14,26 +16,38 @@ import java.util.regex.Pattern;
 
 /**
  * Derives the keys and random numbers of a process. Other systems have these keys, so no result may ever change.
- *
- * @param name empty if the process has begun in the earlier form
  */
-record ProcessKeys(String entity, ByteString name) {
+record ProcessKeys(String entity, ProcessState state) {
     private static final Pattern NUMBERED = Pattern.compile("(?s)(.*) #(\\d{1,9})");
+
+    /** Returns an empty name if the process has begun in the earlier form. */
+    ByteString name() {
+        return state.getName();
+    }
+
+    /**
+     * Returns what tells the use of a step or receiver from its uses in earlier runs. Runs without it do not count: after a restore, a repeated signal
+     * may begin a run before a charge that it had followed.
+     */
+    String useOf(String subject) {
+        var uses = state.getUsesOrDefault(ProcessEvents.bucketOf(subject), 0);
+        return uses == 0 ? "" : "+" + uses;
+    }
 
     /** Returns the start of the keys that name the events which the process causes. */
     String ofCauses() {
-        return name.isEmpty() ? entity : hex(name);
+        return name().isEmpty() ? entity : hex(name());
     }
 
-    /** Returns the name of the next run. It follows from all requests so far, so no key repeats. */
+    /** Returns the name of the next run. It follows from all requests so far, so no random number repeats. */
     ByteString next(Message request) {
-        return digest("run/" + hex(OutcomeRecords.digest(request)));
+        return digest("run" + hex(state.getRunName()) + "/" + hex(OutcomeRecords.digest(request)));
     }
 
     String ofStep(ProcessCall step) {
-        if (!name.isEmpty() || !step.getDigest().isEmpty())
-            return hex(digest((step.getCompensates() && !name.isEmpty() ? "compensation/" : "step/")
-                    + hex(step.getDigest()) + "/" + step.getName()));
+        if (!name().isEmpty() || !step.getDigest().isEmpty())
+            return hex(digest((step.getCompensates() && !name().isEmpty() ? "compensation/" : "step/")
+                    + hex(step.getDigest()) + useOf(step.getName()) + "/" + step.getName()));
         var numbered = NUMBERED.matcher(step.getName());
         return entity + "/"
                 + (numbered.matches() ? numbered.group(2) + "/" + numbered.group(1) : "1/" + step.getName());
@@ -41,7 +55,7 @@ record ProcessKeys(String entity, ByteString name) {
 
     /** Returns the source of random bits for the function. The algorithm of {@link Random} is specified, so another JDK replays the same numbers. */
     IntSupplier randomOfFunction(Instant startedAt) {
-        return name.isEmpty()
+        return name().isEmpty()
                 ? new Random(31 * startedAt.toEpochMilli() + entity.hashCode() * 0x9E3779B97F4A7C15L)::nextInt
                 : random("");
     }
@@ -49,7 +63,7 @@ record ProcessKeys(String entity, ByteString name) {
     /** Returns random bits that depend on all 128 bits of the name. */
     IntSupplier random(String purpose) {
         var drawn = new AtomicLong();
-        return () -> digest("random/" + drawn.getAndIncrement() + "/" + purpose)
+        return () -> digest("random" + hex(state.getRunName()) + "/" + drawn.getAndIncrement() + "/" + purpose)
                 .asReadOnlyByteBuffer()
                 .getInt();
     }

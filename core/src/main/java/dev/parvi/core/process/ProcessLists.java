@@ -15,6 +15,7 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ListedIds;
 import dev.parvi.protobuf.ProcessCall;
@@ -108,7 +109,7 @@ final class ProcessLists {
             ListQuery.Request list,
             @Nullable Fold<T> fold,
             Function<String, ? extends CompletableFuture<? extends T>> visit) {
-        var name = "/*" + ++fanOuts;
+        var name = "/*" + ++fanOuts + scope.keys().useOf(ProcessEvents.VISITED);
         var asked = callOf(Kind.FAN_OUT, list);
         var call = journal.repeat(asked);
         var contents = Captures.contentsOf(visit);

@@ -90,7 +90,7 @@ final class ProcessSteps {
         if (call == null) {
             if (step.type != void.class) guard.guarded(() -> supported(step.type));
             journal.begin(asked, false);
-            // The event with the name of a later run may be erased before this one.
+            // The key depends on events that may be erased before this one.
             if (scope.start().state().getRuns() > 0)
                 asked.setStepKey(scope.keys().ofStep(asked.build()));
             call = journal.open(asked);

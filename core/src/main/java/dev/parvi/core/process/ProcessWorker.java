@@ -118,6 +118,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     @Override
     protected void startedFromState(EventContext delivered) {
         var context = (DeliveryContext) delivered;
+        context.allowRepetition();
         if (context.state(ProcessState.class).hasWait())
             onWaiting(EntityName.parse(context.stored().log()), context);
     }
@@ -164,7 +165,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         var running = new LinkedHashSet<String>();
         for (var call : context.state(ProcessState.class).getCallsList())
             if (call.getAwaitsEnd() && !call.hasRejection() && !call.getCompensates())
-                running.add(StoredCalls.receiverOf(call));
+                running.add(Calls.receiverOf(call));
             else if (call.getKind() == ProcessCall.Kind.PROCESS) running.remove(call.getName());
         running.forEach(child -> cancel(child, own, context));
     }

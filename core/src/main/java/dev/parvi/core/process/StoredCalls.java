@@ -47,17 +47,17 @@ public final class StoredCalls {
     /** Returns the idempotency key of a recorded command. */
     public static String commandKey(Origin origin, ProcessCall call) {
         return call.getChosenKey().isEmpty()
-                ? origin.name() + "/" + call.getNumber() + "/" + receiverOf(call)
+                ? origin.name() + "/" + call.getNumber() + "/" + Calls.receiverOf(call)
                 : call.getChosenKey();
-    }
-
-    static String receiverOf(ProcessCall command) {
-        return command.getName().split(" of ", 2)[1];
     }
 
     /** Returns the key that the code of a step has got. */
     public static String keyOf(String process, ByteString name, ProcessCall step) {
-        return step.getStepKey().isEmpty() ? new ProcessKeys(process, name).ofStep(step) : step.getStepKey();
+        return step.getStepKey().isEmpty()
+                ? new ProcessKeys(
+                                process, ProcessState.newBuilder().setName(name).build())
+                        .ofStep(step)
+                : step.getStepKey();
     }
 
     /** Returns the name under which a turn in the earlier form records a step. */
@@ -101,7 +101,7 @@ public final class StoredCalls {
                                 else if (call.getNumber() > 0 && call.getRevision() == first.shownRevision())
                                     found.put(
                                             commandKey(origin, call),
-                                            new Consequence.Sent(receiverOf(call), commandKey(origin, call)));
+                                            new Consequence.Sent(Calls.receiverOf(call), commandKey(origin, call)));
                             });
                     if (ProcessEvents.endsTurn(event)) found.put(entry, new Consequence.Stored(entry.shownRevision()));
                     return !ProcessEvents.endsTurn(event) && found.size() < max;

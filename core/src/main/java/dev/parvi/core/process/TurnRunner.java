@@ -137,8 +137,7 @@ public final class TurnRunner {
         var result = DurableProcess.runFunction(
                 start.process(),
                 request,
-                new FunctionContext(
-                        new Scope(start, guard, journal, effects, new ProcessKeys(start.entity(), state.getName()))));
+                new FunctionContext(new Scope(start, guard, journal, effects, new ProcessKeys(start.entity(), state))));
         guard.requireRunning();
         guard.enter();
         Objects.requireNonNull(result, "the function of the process has returned null");

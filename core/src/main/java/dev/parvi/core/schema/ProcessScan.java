@@ -85,6 +85,7 @@ final class ProcessScan {
     private List<Kept> keptIn(String type, ProcessState state) {
         if (state.getStatus() == ProcessInfo.Status.STATUS_UNSPECIFIED) return List.of();
         var kept = new ArrayList<>(List.of(new Kept(REQUESTS, type, RUN, state.getRequest())));
+        if (state.getRuns() > 0) kept.add(new Kept(REQUESTS, type, RUN, state.getFirstRequest()));
         if (state.getResult().hasValue())
             kept.add(new Kept(REPLIES, type, RUN, state.getResult().getValue()));
         if (!state.hasEndedAt())

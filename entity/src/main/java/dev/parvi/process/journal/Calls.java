@@ -61,6 +61,10 @@ public final class Calls {
         return rpc + " of " + entity;
     }
 
+    public static String receiverOf(ProcessCall command) {
+        return command.getName().split(" of ", 2)[1];
+    }
+
     public static ProcessCall.Builder rejected(ProcessCall.Builder call, Rejection rejection) {
         var reason = rejection.message();
         return call.setRejection(ProcessRejection.newBuilder()

@@ -118,8 +118,11 @@ public final class JournalWrites {
         var event = waits.nextTurn().toBuilder();
         var continued = event.getContinuedBuilder()
                 .setRun(run.toBuilder().setTimeMillis(waits.now().toEpochMilli()));
-        if (!state.getForgetsRuns())
-            continued.setForgetsAt(Calls.timestamp(waits.now().plus(FORGOTTEN_AFTER)));
+        var quiet = waits.now().plus(FORGOTTEN_AFTER);
+        continued.setForgetsAt(
+                state.hasForgetsBy() && Calls.instant(state.getForgetsBy()).isBefore(quiet)
+                        ? state.getForgetsBy()
+                        : Calls.timestamp(quiet));
         return event.build();
     }
 

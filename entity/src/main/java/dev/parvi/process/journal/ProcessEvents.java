@@ -10,12 +10,22 @@ import dev.parvi.protobuf.ProcessRecord;
 import dev.parvi.protobuf.ProcessStarted;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessTurn;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Applies the events of a process. The fingerprint of snapshots does not cover this code, so a stored event must always lead to the same state. */
 public final class ProcessEvents {
+    /** Stands for the receivers of all fan-outs. */
+    public static final String VISITED = "*";
+
+    private static final Duration FORGOTTEN_WITHIN = Duration.ofDays(7);
+
+    /** Names may contain data, so they share a limited number of counters. */
+    private static final int BUCKETS = 1_024;
+
     private ProcessEvents() {}
 
     public static ProcessState apply(ProcessState before, ProcessEvent event) {
@@ -41,7 +51,7 @@ public final class ProcessEvents {
             case JOINED -> state.addParents(event.getJoined().getParent());
             case REPORTED -> state.setProgress(event.getReported().getProgress());
             case ENDED -> end(state, event.getEnded());
-            case FORGOTTEN -> state.clearForgetsRuns();
+            case FORGOTTEN -> state.clearForgetsBy();
             case DUE -> {}
             default -> throw new IllegalStateException("a later release of Parvi has stored this event");
         }
@@ -66,10 +76,18 @@ public final class ProcessEvents {
         if (state.getRuns() == 0) state.setFirstRequest(state.getRequest());
         state.setRuns(state.getRuns() + 1)
                 .setRunStartedAt(Calls.timestamp(Instant.ofEpochMilli(run.getTimeMillis())))
-                .setForgetsRuns(true)
                 .setRequest(run.getValue())
                 .setRequestShape(run.getShape())
-                .setName(run.getDigest());
+                .setRunName(run.getDigest());
+        if (state.getName().isEmpty()) state.setName(run.getDigest());
+        if (!state.hasForgetsBy())
+            state.setForgetsBy(
+                    Calls.timestamp(Instant.ofEpochMilli(run.getTimeMillis()).plus(FORGOTTEN_WITHIN)));
+        state.getCallsList().stream()
+                .flatMap(ProcessEvents::subjectOf)
+                .map(ProcessEvents::bucketOf)
+                .distinct()
+                .forEach(bucket -> state.putUses(bucket, state.getUsesOrDefault(bucket, 0) + 1));
         state.clearCalls()
                 .clearVisits()
                 .clearInterventions()
@@ -77,6 +95,17 @@ public final class ProcessEvents {
                 .clearProgress()
                 .clearSignals()
                 .addAllSignals(signals);
+    }
+
+    private static Stream<String> subjectOf(ProcessCall call) {
+        if (call.getKind() == ProcessCall.Kind.STEP) return Stream.of(call.getName());
+        if (call.getKind() == ProcessCall.Kind.FAN_OUT) return Stream.of(VISITED);
+        return call.getNumber() > 0 ? Stream.of(Calls.receiverOf(call)) : Stream.empty();
+    }
+
+    /** Returns the key of a step's name or of a receiver in {@code uses}. */
+    public static int bucketOf(String subject) {
+        return Math.floorMod(subject.hashCode(), BUCKETS);
     }
 
     public static ByteString requestOf(ProcessStarted started) {

@@ -43,6 +43,19 @@ final class MembershipTest {
     }
 
     @Test
+    void a_signal_that_a_restore_moves_before_a_charge_does_not_change_its_key() {
+        var restored = InMemoryEntities.of(Clock.fixed(START, ZoneOffset.UTC)).with(new Membership(charges::put));
+        members.start("ann", PLAN);
+        entities.advance(ofDays(45));
+        MembershipClient.blocking(restored).start("ann", PLAN);
+        MembershipClient.blocking(restored)
+                .changeFee("ann", Fee.newBuilder().setCents(700).build());
+        restored.advance(ofDays(45));
+
+        assertThat(charges.values()).containsExactly(700L, 700L);
+    }
+
+    @Test
     void the_stored_events_level_off() {
         var node = new MemoryNode(Clock.fixed(START, ZoneOffset.UTC), List.of(), event -> {});
         node.add(new Membership(charges::put));
