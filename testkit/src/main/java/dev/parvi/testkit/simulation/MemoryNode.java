@@ -89,6 +89,10 @@ public final class MemoryNode implements EntityClient {
         return clock.instant().plus(passed);
     }
 
+    public DeliveryStore store() {
+        return store;
+    }
+
     public void setTime(Instant time) {
         passed = Duration.between(clock.instant(), time);
     }
