@@ -92,7 +92,8 @@ final class CallJournal {
     ProcessCall repeat(ProcessCall.Builder asked) {
         var call = list().find(asked.build());
         if (call == null) return null;
-        if (!start.wasForced() && state.getJournaled() && !list().isNext(call))
+        // Later turns accept any order in an abandoned part, and the first must register the same compensations.
+        if (!start.wasForced() && !isAbandoned() && state.getJournaled() && !list().isNext(call))
             throw guard.differ("it leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
                     + ", or has its calls in another order");
         var difference = differenceOf(call, asked);
