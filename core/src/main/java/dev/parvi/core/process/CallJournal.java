@@ -97,7 +97,7 @@ final class CallJournal {
             throw guard.differ("it leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
                     + ", or has its calls in another order");
         var difference = differenceOf(call, asked);
-        if (!difference.isEmpty() && !start.isForced()) throw guard.differ(difference);
+        if (!difference.isEmpty() && !start.isForced() && !isAbandoned()) throw guard.differ(difference);
         list().meet(call);
         if (!difference.isEmpty())
             call = list().set(call.toBuilder().setDigest(asked.getDigest()).setCompensations(asked.getCompensations()));

@@ -307,7 +307,9 @@ public final class TurnRunner {
                         ? ""
                         : " for up to " + FanOut.GROUP + " entities after the first " + fanOut.getVisited())
                 + (missing > 0 ? ", and " + missing + " of its compensations, which the code has not registered" : "")
-                + (unmet == null ? "" : "; nothing from " + Calls.describe(unmet) + " on is undone");
+                + (unmet == null
+                        ? ""
+                        : "; the calls from " + Calls.describe(unmet) + " on are undone only if a line below says so");
     }
 
     private List<ProcessCall> failedCalls(Throwable failure) {

@@ -24,6 +24,7 @@
  *
  * <p>A large wire first waits for its approval. That unwinds the function with a {@code Stop}, and ends the turn with the event <b>waiting</b>. The
  * entity alone decides how a wait ends ({@code ProcessWaits}). Its event <b>continued</b> has the signal, the timeout or the cancellation, and begins a turn.
+ * After {@code continueWith}, it has a new request instead, and empties the journal.
  *
  * <h2>Failures</h2>
  *
