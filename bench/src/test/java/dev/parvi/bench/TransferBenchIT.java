@@ -25,8 +25,8 @@ class TransferBenchIT {
     void a_process_and_the_sample_transfer_take_no_more_work_than_the_manual_says() throws IOException {
         var figures = run("--count", "--peers=process,consumer");
 
-        assertThat(Figures.of("commits", figures)).containsExactly(4, 5);
-        assertThat(Figures.of("round trips", figures)[0]).isLessThanOrEqualTo(13);
+        assertThat(Figures.of("commits", figures)).containsExactly(6, 5);
+        assertThat(Figures.of("round trips", figures)[0]).isLessThanOrEqualTo(8);
     }
 
     @Test

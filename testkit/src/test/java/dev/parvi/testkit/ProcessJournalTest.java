@@ -35,7 +35,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the journal of a process notices: changed code, cancellations and misuse. */
-final class JournalTest {
+final class ProcessJournalTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final Note NOTHING = Note.getDefaultInstance();
 
@@ -72,7 +72,7 @@ final class JournalTest {
                             process.sleep(ofHours(1));
                             process.sleep(ofDays(1));
                         },
-                "leaves out the end of a sleep", JournalTest::reserve,
+                "leaves out the end of a sleep", ProcessJournalTest::reserve,
                 "leaves out the call Add",
                         process -> {
                             process.sleep(ofDays(1));
