@@ -40,7 +40,8 @@ public final class Trade extends TradeProcess {
 
     @Override
     protected TradeResult run(TradeRequest request, ProcessContext process) {
-        if (request.getWaitsFirst()) awaitApprove(process, Duration.ofDays(1)).orElseThrow();
+        if (request.getWaitsFirst() && awaitApprove(process, Duration.ofDays(1)).isEmpty())
+            throw new IllegalStateException("the test approves each trade");
         var id = process.id();
         var price = 1 + process.random().nextInt(PRICE_MAX);
         var accounts = AccountClient.blocking(process);
@@ -54,7 +55,8 @@ public final class Trade extends TradeProcess {
         var wires = WireClient.blocking(process);
         process.onFailure(() -> wires.run("back-" + id, wire("to-" + id, "from-" + id, price)));
         wires.run(id, wire("from-" + id, "to-" + id, price));
-        if (request.getWaits()) awaitApprove(process, Duration.ofDays(1)).orElseThrow();
+        if (request.getWaits() && awaitApprove(process, Duration.ofDays(1)).isEmpty())
+            throw new IllegalStateException("the test approves each trade");
         var tip = process.random().nextLong();
         process.step("charge", key -> call(id, "2/charge", key, tip));
         if (request.getRejects()) throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "sold out");
