@@ -3,6 +3,7 @@ package dev.parvi.scenarios.trades;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Settings;
 import dev.parvi.entity.StepFailed;
+import dev.parvi.process.DurableProcess;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.samples.auctions.AuctionClient;
 import dev.parvi.samples.bank.AccountClient;
@@ -19,9 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Moves a random price from the account {@code from-ID} to {@code to-ID}, and fees to {@code fee-ID} and {@code tax-ID}. */
-public final class Trade extends TradeProcess {
+public final class Trade extends DurableProcess<TradeRequest, TradeResult> {
     /** Three in {@code all}, and one for each of two auctions. */
     public static final int FEES = 5;
 
@@ -36,6 +38,21 @@ public final class Trade extends TradeProcess {
     public Trade(Settings settings) {
         this.provider = settings.uri("trade.provider");
         this.bugs = Path.of(settings.string("trade.bugs"));
+    }
+
+    // The next three methods are what the generator of the earlier release writes. Today's class would not load there.
+    @Override
+    public TradeEntity entity() {
+        return new TradeEntity();
+    }
+
+    @Override
+    public String name() {
+        return "trade-process";
+    }
+
+    private static Optional<TradeApproval> awaitApprove(ProcessContext process, Duration timeout) {
+        return awaitSignal(process, "Approve", TradeApproval.getDefaultInstance(), timeout);
     }
 
     @Override
