@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the journal of a process notices: changed code, cancellations and misuse. */
@@ -262,6 +263,26 @@ final class ProcessJournalTest {
         assertThat(log).hasSize(3).doesNotHaveDuplicates();
         assertThat(List.of(amount("nudged"), amount("a"))).containsExactly(3L, 2L);
         assertThat(errands.get("e").getStatus()).isEqualTo(Status.CANCELLED);
+    }
+
+    @Test
+    void a_step_that_repeats_without_an_input_runs_and_gets_one_warning() {
+        var warnings = new ArrayList<String>();
+        var logger = Logger.getLogger("dev.parvi.testkit");
+        logger.setFilter(line -> !warnings.add(line.getMessage()));
+        try {
+            start(
+                    "e",
+                    process -> List.of("ann", "bob", "eve").forEach(seller -> {
+                        process.step("payout", key -> log.add(seller));
+                        process.step("mail", seller, key -> {});
+                    }));
+        } finally {
+            logger.setFilter(null);
+        }
+
+        assertThat(log).containsExactly("ann", "bob", "eve");
+        assertThat(warnings).singleElement().asString().contains("process.step(\"payout\", input");
     }
 
     @Test
