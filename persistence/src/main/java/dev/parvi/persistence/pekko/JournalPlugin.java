@@ -187,6 +187,9 @@ class JournalPlugin extends AsyncWriteJournal {
      * <p>Each part is answered when it is stored, and the first failure ends the request. So every caller learns the result of its own
      * events with the store's reason, and a failure of one part does not affect the answers of stored parts. Pekko stops the actor at the
      * first failed event, and the actor sends no other request before that.
+     *
+     * <p>The actor sends its next request as soon as it gets {@code WriteMessagesSuccessful}, which precedes the answers to the events.
+     * Answers are sent under a lock for each actor, so that those of the next request cannot overtake them on another thread.
      */
     private static final class Write {
         private final JournalProtocol.WriteMessages request;
@@ -229,18 +232,24 @@ class JournalPlugin extends AsyncWriteJournal {
 
         /** Answers the next part as stored. */
         void onStored() {
-            if (isAtLast()) tell(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
-            answer(
-                    parts.removeFirst(),
-                    event -> new JournalProtocol.WriteMessageSuccess(event, request.actorInstanceId()));
+            synchronized (request.persistentActor()) {
+                if (isAtLast()) tell(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
+                answer(
+                        parts.removeFirst(),
+                        event -> new JournalProtocol.WriteMessageSuccess(event, request.actorInstanceId()));
+            }
         }
 
         /** Answers the next part and all later ones as failed. */
         void onFailed(Throwable cause) {
             var writes = parts.stream().mapToInt(Part::writes).sum();
-            tell(new JournalProtocol.WriteMessagesFailed(cause, writes));
-            for (var part : parts)
-                answer(part, event -> new JournalProtocol.WriteMessageFailure(event, cause, request.actorInstanceId()));
+            synchronized (request.persistentActor()) {
+                tell(new JournalProtocol.WriteMessagesFailed(cause, writes));
+                for (var part : parts)
+                    answer(
+                            part,
+                            event -> new JournalProtocol.WriteMessageFailure(event, cause, request.actorInstanceId()));
+            }
         }
 
         private void answer(Part part, Function<PersistentRepr, Object> each) {

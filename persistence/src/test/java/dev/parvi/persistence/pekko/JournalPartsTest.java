@@ -13,6 +13,7 @@ import dev.parvi.persistence.StoreClient;
 import dev.parvi.protobuf.EventRecord;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -193,6 +194,25 @@ final class JournalPartsTest {
         restarted.expectNoMessage(QUIET);
         until.complete(null);
         restarted.expectMsg(new JournalProtocol.RecoverySuccess(9));
+    }
+
+    /** An actor sends its next request at the first answer. The many loops keep the journal busy with the other answers. */
+    @Test
+    void a_failure_does_not_overtake_the_answers_to_the_request_before() {
+        var loops = 200_000;
+        var first = new PersistentEnvelope[loops + 1];
+        Arrays.fill(first, loop("a"));
+        first[loops] = write(1);
+        var tooLarge = write(4);
+
+        send(first);
+        actor.expectMsgClass(Duration.ofMinutes(1), JournalProtocol.WriteMessagesSuccessful$.class);
+        send(tooLarge);
+
+        for (var n = 0; n < loops; n++) expectLoop("a");
+        expectStored(1, 1);
+        expectFailed(
+                2, 5, expectWhole(JournalProtocol.WriteMessagesFailed.class).cause());
     }
 
     private void send(PersistentEnvelope... messages) {
