@@ -93,7 +93,7 @@ public final class ActionLog {
      * Returns an entry without actions for the first event that a purge leaves. It fences the deliveries of removed events that have read the log.
      * A consumer that lacks these events starts from the state at this one, so the entry has that key.
      *
-     * @param place that of the fence if the log has had only fences, which must not pass for actions; otherwise 0
+     * @param place the place of the fence if the log has had only fences, which must not pass for actions; otherwise 0
      */
     public static EventRecord fenceBefore(Logs.Entry first, long place) {
         var fence = entry(

@@ -81,7 +81,7 @@ final class ProcessScan {
                                 "Stored " + kept.data(), kept.entityType(), what, "the process " + extent.entity()));
     }
 
-    /** An ended process still compares its request with that of a repeated {@code Run}, and answers with its result. */
+    /** An ended process still compares its request with the request of a repeated {@code Run}, and answers with its result. */
     private List<Kept> keptIn(String type, ProcessState state) {
         if (state.getStatus() == ProcessInfo.Status.STATUS_UNSPECIFIED) return List.of();
         var kept = new ArrayList<>(List.of(new Kept(REQUESTS, type, RUN, state.getRequest())));

@@ -189,7 +189,7 @@ class JournalPlugin extends AsyncWriteJournal {
      * first failed event, and the actor sends no other request before that.
      *
      * <p>The actor sends its next request as soon as it gets {@code WriteMessagesSuccessful}, which precedes the answers to the events.
-     * Answers are sent under a lock for each actor, so that those of the next request cannot overtake them on another thread.
+     * Answers are sent under a lock for each actor, so that the answers to the next request cannot overtake them on another thread.
      */
     private static final class Write {
         private final JournalProtocol.WriteMessages request;
