@@ -39,6 +39,7 @@
     <module>samples</module>
     <module>runtime/spring</module>
     <module>samples/spring</module>
+    <module>samples/subscription</module>
     <module>runtime/distribution</module>
     <module>multi-jvm-tests</module>
     <module>deploy</module>

@@ -268,6 +268,24 @@ tests:
               summary: 'Steps of wire-process keep failing'
               description: 'Their processes wait for the next attempt. Another system may be down.'
               runbook: docs/runbook.md#parviprocessstepfails
+  - name: ParviLimitBehind
+    interval: 1m
+    input_series:
+      - series: 'parvi_limit_wait_seconds{limit="provider",instance="a"}'
+        values: '0+60x45'
+      - series: 'parvi_limit_wait_seconds{limit="mails",instance="a"}'
+        values: '0+60x20 0x24'
+    alert_rule_test:
+      - alertname: ParviLimitBehind
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels:
+              limit: provider
+              severity: warning
+            exp_annotations:
+              summary: 'A step has waited for the limit provider for more than half an hour'
+              description: 'The limit is paused or too low, or attempts that hang have its permits.'
+              runbook: docs/runbook.md#parvilimitbehind
   - name: ParviProcessDoesNotEnd
     interval: 1m
     input_series:

@@ -129,6 +129,15 @@ groups:
           summary: 'Steps of {{ $labels.consumer }} keep failing'
           description: 'Their processes wait for the next attempt. Another system may be down.'
           runbook: docs/runbook.md#parviprocessstepfails
+      - alert: ParviLimitBehind
+        expr: 'max by (job, namespace, service, limit) (parvi_limit_wait_seconds) > 1800'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A step has waited for the limit {{ $labels.limit }} for more than half an hour'
+          description: 'The limit is paused or too low, or attempts that hang have its permits.'
+          runbook: docs/runbook.md#parvilimitbehind
       - alert: ParviProcessDoesNotEnd
         expr: 'max by (job, namespace, service, type) (parvi_processes_age_seconds) > 7 * 24 * 3600'
         for: 10m

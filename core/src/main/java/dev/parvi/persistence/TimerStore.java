@@ -5,7 +5,6 @@ import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** The timers of consumers, whose changes are fenced by the log of their owner. */
 public interface TimerStore extends Schedule {
@@ -18,11 +17,6 @@ public interface TimerStore extends Schedule {
      * @param append events for the entity that is the owner
      */
     CompletableFuture<AppendResult> change(Append append, List<Change> changes);
-
-    /** Like {@link #page}, but never writes, and may omit overdue timers instead of searching among those that were removed. */
-    default CompletableFuture<List<Timer>> peek(String owner, @Nullable Timer after, int max) {
-        return page(owner, after, max);
-    }
 
     /** Returns the earliest timers in the order of their times, for any process. Never writes. */
     default CompletableFuture<List<Timer>> earliest(String owner, int max) {

@@ -25,7 +25,8 @@ class ArchitectureTest {
     private static final JavaClasses CLASSES = importClasses();
 
     /** Modules that no other module depends on, so their classes are not on the class path here. */
-    private static final Set<String> APPLICATIONS = Set.of("bench", "deploy", "multi-jvm-tests", "samples/spring");
+    private static final Set<String> APPLICATIONS =
+            Set.of("bench", "deploy", "multi-jvm-tests", "samples/spring", "samples/subscription");
 
     @ParameterizedTest
     @MethodSource("rules")

@@ -15,6 +15,7 @@ import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessInterest;
 import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessProgress;
+import dev.parvi.protobuf.ProcessReport;
 import dev.parvi.protobuf.ProcessReported;
 import dev.parvi.protobuf.ProcessTurn;
 import dev.parvi.protobuf.ProcessWrite;
@@ -86,6 +87,8 @@ public final class EntityType<S extends Message, E extends Message> {
                             true,
                             Empty.getDefaultInstance(),
                             ProcessProgress.getDefaultInstance()),
+                    new Method(
+                            -17, ".Attempt", "", false, ProcessReport.getDefaultInstance(), Empty.getDefaultInstance()),
                     new Method(-15, ".Retry", "", false, Empty.getDefaultInstance(), Empty.getDefaultInstance()),
                     new Method(
                             -16, ".Abandon", "", false, StringValue.getDefaultInstance(), Empty.getDefaultInstance()))
@@ -123,7 +126,7 @@ public final class EntityType<S extends Message, E extends Message> {
                 .map(FormerState::paths)
                 .orElse(Set.of());
         this.eventNames = StoredNames.of(event.getDescriptorForType());
-        this.indexes = ListIndex.of(initialState.getDescriptorForType());
+        this.indexes = ListIndex.of(ListIndex.Root.of(service, initialState.getDescriptorForType()));
         this.methods = methods;
         this.comments = comments;
         this.jsonCheck =
@@ -180,8 +183,10 @@ public final class EntityType<S extends Message, E extends Message> {
     /** Returns the messages that an {@code Any} may contain, together with all others of their files and imports. */
     public List<Descriptor> packable() {
         return isProcess
-                ? service.getMethods().stream()
-                        .flatMap(rpc -> Stream.of(rpc.getInputType(), rpc.getOutputType()))
+                ? Stream.concat(
+                                service.getMethods().stream()
+                                        .flatMap(rpc -> Stream.of(rpc.getInputType(), rpc.getOutputType())),
+                                ProcessService.statusOf(service).stream())
                         .toList()
                 : service.getFile().getMessageTypes();
     }

@@ -1,9 +1,12 @@
 package dev.parvi.entity;
 
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * How often and how patiently {@link EventContext#once(String, Class, Retry, java.util.concurrent.Callable)} tries a step. Immutable.
+ * How often and how patiently a step of a process or consumer is tried. Immutable.
  *
  * <pre>{@code
  * Retry.times(4).pausing(Duration.ofSeconds(2), Duration.ofMinutes(1)).within(Duration.ofSeconds(5))
@@ -13,17 +16,20 @@ public final class Retry {
     /** The longest pause between two attempts. Later events of the entity wait meanwhile. */
     public static final Duration PAUSE_MAX = Duration.ofMinutes(5);
 
-    /** The longest time limit of an attempt. It must end within the time limit of its delivery. */
+    /** The longest time limit of an attempt in a consumer. It must end within the time limit of its delivery. */
     public static final Duration TIMEOUT_MAX = Duration.ofSeconds(50);
 
+    private static final Duration TIMEOUT_OF_PROCESSES_MAX = Duration.ofDays(7);
     private static final int ATTEMPTS_MAX = 1_000;
 
     private final int attempts;
     private final Duration firstPause;
     private final Duration longestPause;
     private final Duration timeout;
+    private final @Nullable Limit limit;
 
-    private Retry(int attempts, Duration firstPause, Duration longestPause, Duration timeout) {
+    private Retry(int attempts, Duration firstPause, Duration longestPause, Duration timeout, @Nullable Limit limit) {
+        this.limit = limit;
         this.attempts = attempts;
         this.firstPause = firstPause;
         this.longestPause = longestPause;
@@ -34,12 +40,12 @@ public final class Retry {
     public static Retry times(int attempts) {
         if (attempts < 1 || attempts > ATTEMPTS_MAX)
             throw new IllegalArgumentException("attempts: must be from 1 to " + ATTEMPTS_MAX + ", not " + attempts);
-        return new Retry(attempts, Duration.ofSeconds(1), PAUSE_MAX, Duration.ofSeconds(30));
+        return new Retry(attempts, Duration.ofSeconds(1), PAUSE_MAX, Duration.ofSeconds(30), null);
     }
 
     /** Returns a policy that never gives up, with the pauses and the time limit of {@link #times}. */
     public static Retry forever() {
-        return new Retry(Integer.MAX_VALUE, Duration.ofSeconds(1), PAUSE_MAX, Duration.ofSeconds(30));
+        return new Retry(Integer.MAX_VALUE, Duration.ofSeconds(1), PAUSE_MAX, Duration.ofSeconds(30), null);
     }
 
     /** Returns a policy whose pause starts at {@code first}, and doubles with each attempt up to {@code longest}. */
@@ -49,15 +55,26 @@ public final class Retry {
         if (longest.compareTo(PAUSE_MAX) > 0)
             throw new IllegalArgumentException("longest: must be at most " + PAUSE_MAX.toMinutes() + " minutes, not "
                     + longest + "; to wait longer, schedule a command");
-        return new Retry(attempts, first, longest, timeout);
+        return new Retry(attempts, first, longest, timeout, limit);
     }
 
-    /** Returns a policy under which an attempt that takes longer is interrupted, and counts as failed. */
+    /** Returns a policy under which an attempt that takes longer is interrupted, and counts as failed. A process allows up to 7 days, and a consumer 50 seconds. */
     public Retry within(Duration timeout) {
-        if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0)
+        if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(TIMEOUT_OF_PROCESSES_MAX) > 0)
+            throw new IllegalArgumentException("timeout: must be from 1 ms to 7 days, not " + timeout);
+        return new Retry(attempts, firstPause, longestPause, timeout, limit);
+    }
+
+    /** Returns a policy under which each attempt waits for its turn in a limit. The wait takes no thread, and is not part of the attempt's time. */
+    public Retry limitedBy(Limit limit) {
+        if (this.limit != null && !this.limit.name().equals(limit.name()))
             throw new IllegalArgumentException(
-                    "timeout: must be from 1 ms to " + TIMEOUT_MAX.toSeconds() + " seconds, not " + timeout);
-        return new Retry(attempts, firstPause, longestPause, timeout);
+                    "limit: a step has only one, and this policy already has " + this.limit.name());
+        return new Retry(attempts, firstPause, longestPause, timeout, Objects.requireNonNull(limit, "limit"));
+    }
+
+    public Optional<Limit> limit() {
+        return Optional.ofNullable(limit);
     }
 
     public int attempts() {

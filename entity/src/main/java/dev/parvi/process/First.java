@@ -3,7 +3,7 @@ package dev.parvi.process;
 /**
  * What has ended the wait of {@link ProcessContext#first}.
  *
- * @param value the request of a signal, or the {@link java.time.Instant} of {@link ProcessContext#until}
+ * @param value the request of a signal, the {@link java.time.Instant} of {@link ProcessContext#until}, or the {@link Task}, whose {@code join} now has its outcome
  */
 public record First(Awaitable winner, Object value) {
     /** Returns whether this one has come first. It tells apart signals that have the same message. */

@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -69,6 +71,21 @@ public interface ProcessContext extends EntityClient {
         step(name, input, void.class, withoutResult(code), undo);
     }
 
+    /** Runs a step without a result for an input, with a policy such as a limit or a longer time limit. */
+    default void step(String name, Comparable<?> input, Retry retry, Action code) {
+        step(name, input, void.class, retry, withoutResult(code));
+    }
+
+    /** Runs a step without a result for a message, with a policy. */
+    default void step(String name, Message input, Retry retry, Action code) {
+        step(name, input, void.class, retry, withoutResult(code));
+    }
+
+    /** Runs a step without a result for an input, with a policy, and registers its undo. */
+    default void step(String name, Object input, Retry retry, Action code, Undo<Void> undo) {
+        step(name, input, void.class, retry, withoutResult(code), undo);
+    }
+
     /** Runs a step for an input until it succeeds or gives up. */
     default <T> T step(String name, Object input, Class<T> type, Step<T> code) {
         return step(name, input, type, Retry.forever(), code);
@@ -102,6 +119,71 @@ public interface ProcessContext extends EntityClient {
         throw new UnsupportedOperationException("this context has no steps with an undo");
     }
 
+    /** Starts a step without a result, and does not wait for it. */
+    default Task<Void> startStep(String name, Object input, Retry retry, Action code) {
+        return startStep(name, input, void.class, retry, withoutResult(code));
+    }
+
+    /** Starts a step without a result, registers its undo, and does not wait for it. */
+    default Task<Void> startStep(String name, Object input, Retry retry, Action code, Undo<Void> undo) {
+        return startStep(name, input, void.class, retry, withoutResult(code), undo);
+    }
+
+    /**
+     * Starts a {@linkplain #step(String, Object, Class, Retry, Step) step}, and does not wait for it. Its code sees the variables of the function as
+     * they are here.
+     *
+     * <pre>{@code
+     * var export = process.startStep("export", month, URI.class, Retry.forever().within(Duration.ofHours(2)), key -> ...);
+     * if (process.first(export, ON_STOP).is(export)) publish(export.join());
+     * }</pre>
+     */
+    default <T> Task<T> startStep(String name, Object input, Class<T> type, Retry retry, Step<T> code) {
+        throw new UnsupportedOperationException("this context has no tasks");
+    }
+
+    /** Starts a step, registers its undo, and does not wait for it. */
+    default <T> Task<T> startStep(String name, Object input, Class<T> type, Retry retry, Step<T> code, Undo<T> undo) {
+        throw new UnsupportedOperationException("this context has no tasks");
+    }
+
+    /**
+     * Starts another process, and does not wait for its result.
+     *
+     * <pre>{@code
+     * var wire = process.startChild(() -> WireClient.of(process).run(id, request));    // right
+     * var wire = process.startChild(() -> WireClient.of(process).start(id, request));  // wrong: it has no result
+     * }</pre>
+     */
+    default <T> Task<T> startChild(Supplier<? extends CompletableFuture<T>> run) {
+        throw new UnsupportedOperationException("this context has no tasks");
+    }
+
+    /**
+     * Records how far the step of this thread has got, for operators and for its next attempt. It does not block, and stores at most one text a second,
+     * so an attempt after a crash may get an earlier one.
+     *
+     * @param progress up to 1,000 characters, which {@code Get} shows too
+     */
+    default void recordProgress(String progress) {
+        throw new UnsupportedOperationException("this context has no progress");
+    }
+
+    /** Returns what the step of this thread has last {@linkplain #recordProgress recorded}, in any of its attempts. */
+    default Optional<String> lastProgress() {
+        return Optional.empty();
+    }
+
+    /**
+     * Sets what {@code Get} and lists show as {@code customStatus}, from the next command, step or wait on. It stays after {@link #continueWith} and
+     * after the end. A release may add or move this call without a marker.
+     *
+     * @param status the message that the option {@code status} of the process names, with up to 16 KiB
+     */
+    default void status(Message status) {
+        throw new UnsupportedOperationException("this context has no status");
+    }
+
     @SuppressWarnings("NullAway")
     private static Step<Void> withoutResult(Action code) {
         return key -> {
@@ -115,8 +197,8 @@ public interface ProcessContext extends EntityClient {
     void sleepUntil(Instant time);
 
     /**
-     * Waits for the first of several signals and times. Of the signals that have arrived, it takes the oldest, even if a time is over. The others are
-     * kept for later waits. Without a time, it waits for ever.
+     * Waits for the first of several signals, tasks and times. If several have happened before, it takes the oldest signal, or else the first of the
+     * tasks that have ended. Other signals are kept for later waits, and other {@linkplain Task tasks} go on. Without a time, it waits for ever.
      *
      * <pre>{@code
      * var first = process.first(ON_UPGRADE, ON_STOP, process.until(due));
@@ -154,6 +236,17 @@ public interface ProcessContext extends EntityClient {
      * @param call uses clients that do not block, such as {@code AccountClient.of(process)}. Callbacks of their futures may register compensations
      */
     <T, R> List<R> all(Collection<T> items, Function<? super T, ? extends CompletableFuture<? extends R>> call);
+
+    /**
+     * Waits until all tasks have ended, and returns their results in their order. Then it throws the first failure, as {@link Task#join} does.
+     *
+     * <pre>{@code
+     * var quotes = process.all(banks.stream().map(bank -> process.startStep("quote", bank, Long.class, retry, key -> ...)).toList());
+     * }</pre>
+     */
+    default <R> List<R> all(List<? extends Task<? extends R>> tasks) {
+        throw new UnsupportedOperationException("this context has no tasks");
+    }
 
     /**
      * Visits each entity of a list once, as {@link dev.parvi.entity.EventContext#forEach} does. It counts as one call, because the process does not

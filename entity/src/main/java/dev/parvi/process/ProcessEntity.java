@@ -1,6 +1,7 @@
 package dev.parvi.process;
 
 import com.google.protobuf.Any;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.parvi.entity.CommandContext;
@@ -15,6 +16,8 @@ import dev.parvi.process.journal.JournalWrites;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.process.journal.ProcessWaits;
+import dev.parvi.process.journal.TaskReports;
+import dev.parvi.process.journal.Tasks;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
 import dev.parvi.protobuf.ProcessEvent;
@@ -24,6 +27,7 @@ import dev.parvi.protobuf.ProcessInfo.Status;
 import dev.parvi.protobuf.ProcessInterest;
 import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessProgress;
+import dev.parvi.protobuf.ProcessReport;
 import dev.parvi.protobuf.ProcessReported;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessTurn;
@@ -31,6 +35,7 @@ import dev.parvi.protobuf.ProcessWrite;
 import dev.parvi.protobuf.schema.ProcessService;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Stores a process. The generator writes its subclasses. Not for applications. */
 public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
@@ -52,8 +57,10 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
     @Override
     protected final Effect<?> decide(
             EntityType.Method method, ProcessState state, Message request, CommandContext context) {
-        if (method.name().equals(".Progress")) return reply(progress(state, context.entityId()));
-        if (state.getStatus() == Status.STATUS_UNSPECIFIED && !type().isRun(method))
+        if (method.name().equals(".Progress")) return reply(progress(state, context));
+        if (state.getStatus() == Status.STATUS_UNSPECIFIED
+                && !type().isRun(method)
+                && (context.revision() > 0 || runIn(method.name(), request).isEmpty()))
             return reject(
                     Code.NOT_FOUND,
                     context.revision() == 0 ? "the process has not started" : "the process has ended, and was removed");
@@ -79,12 +86,18 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
 
     private List<ProcessEvent> eventsOf(String rpc, ProcessState state, Message request, CommandContext context) {
         var waits = new ProcessWaits(state, context.time(), state.getJournaled() || owner.writesJournal());
+        return TaskReports.withEndOfWait(waits, eventsOf(rpc, waits, request, context));
+    }
+
+    private List<ProcessEvent> eventsOf(String rpc, ProcessWaits waits, Message request, CommandContext context) {
+        var state = waits.state();
         var journal = new JournalWrites(type(), waits);
         return switch (rpc) {
             case ProcessService.RUN -> journal.start(request, context);
             case ProcessService.CANCEL -> waits.cancel();
             case ".Record" -> journal.record((ProcessWrite) request);
             case ".Advance" -> journal.advance((ProcessTurn) request);
+            case ".Attempt" -> TaskReports.decide(waits, (ProcessReport) request);
             case ".Retry" -> journal.retry();
             case ".Abandon" -> journal.abandon(((StringValue) request).getValue());
             case ".Wake" -> waits.wake((ProcessTurn) request, state.getParentsCount() > 0);
@@ -97,21 +110,36 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                                 .setReported((ProcessReported) request)
                                 .build())
                         : List.of();
-            default ->
-                waits.signal(Calls.answered(Calls.of(Kind.SIGNAL, rpc), request).build());
+            default -> {
+                var signal = Calls.answered(Calls.of(Kind.SIGNAL, rpc), request).build();
+                yield context.revision() == 0
+                        ? journal.startWith(runIn(rpc, request).orElseThrow(), signal, context)
+                        : waits.signal(signal);
+            }
         };
     }
 
-    private ProcessProgress progress(ProcessState state, String id) {
+    /** Returns the request for {@code Run} that a signal has. */
+    private Optional<Message> runIn(String rpc, Message signal) {
+        return Optional.ofNullable(type().service().findMethodByName(rpc))
+                .flatMap(ProcessService::startFieldOf)
+                .filter(signal::hasField)
+                .map(field -> (Message) signal.getField(field));
+    }
+
+    private ProcessProgress progress(ProcessState state, CommandContext context) {
         var isOpen = state.getStatus() == Status.RUNNING && !state.hasWait();
         var awaited = state.getWait().getCall();
         return ProcessProgress.newBuilder()
                 .setTurn(state.getTurn())
                 .setRecords(state.getRecords())
                 .setOpen(isOpen)
-                .setRunning(isOpen && owner.isRunning(new EntityName(type().name(), id).text(), state))
+                .setRunning(isOpen && owner.isRunning(new EntityName(type().name(), context.entityId()).text(), state))
                 .setCancelRequested(state.getCancelRequested())
                 .setHeld(state.hasHold())
+                .addAllTasks(Tasks.forWorker(state))
+                .setRuns(state.getRuns())
+                .setTimeMillis(context.time().toEpochMilli())
                 .setAbandons(!state.getJournaled() && state.getInterventionsCount() > 0)
                 .setChild(awaited.getKind() == Kind.PROCESS ? awaited.getName() : "")
                 .build();
@@ -125,16 +153,21 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                 .setHeld(state.getHold().getReason())
                 .setCancelRequested(state.getCancelRequested());
         var awaited = state.getWait().getCall();
-        if (state.hasWait())
+        if (awaited.hasJoin()) info.setWaitsFor(Tasks.describeWait(state));
+        else if (state.hasWait())
             info.setWaitsFor((awaited.getKind() == Kind.STEP ? "attempt " + (awaited.getAttempts() + 1) + " of " : "")
                     + Calls.describe(awaited));
         if (state.hasWait()
-                && awaited.getKind() != Kind.PROCESS
+                && !ProcessWaits.isRenewed(awaited)
                 && !(awaited.getKind() == Kind.SIGNAL
                         && state.getWait().getUntil().equals(Calls.timestamp(Instant.MAX))))
             info.setWaitsUntil(state.getWait().getUntil());
         for (var signal : state.getSignalsList())
             if (signal.getKind() == Kind.SIGNAL) info.addUnusedSignals(signal.getName());
+        if (state.hasCustomStatus())
+            ProcessService.statusOf(type().service())
+                    .ifPresent(message -> info.setCustomStatus(Any.pack(
+                            Calls.parse(DynamicMessage.getDefaultInstance(message), state.getCustomStatus()))));
         if (state.hasEndedAt()) info.setEndedAt(state.getEndedAt());
         if (state.getResult().hasRejection())
             info.setRejection(state.getResult().getRejection());

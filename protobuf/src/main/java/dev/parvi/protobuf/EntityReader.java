@@ -160,6 +160,11 @@ final class EntityReader {
                     sources.of(service),
                     "the process " + service.getName() + " has no rpc Run",
                     "write rpc Run(Request) returns (Result);");
+        try {
+            ProcessService.statusOf(service).ifPresent(this::checkIndexes);
+        } catch (IllegalArgumentException unknown) {
+            refuse(optionOf(service), String.valueOf(unknown.getMessage()), "write that message, or correct the name");
+        }
         for (var method : service.getMethods()) {
             var wanted = wantedOf(method);
             if (!wanted.isEmpty())
@@ -261,6 +266,7 @@ final class EntityReader {
             checkMark(method);
             checkCacheControl(method);
             checkPaths(method);
+            checkStart(method);
             if (method.isClientStreaming() || method.isServerStreaming())
                 refuse(
                         sources.of(method),
@@ -279,6 +285,16 @@ final class EntityReader {
                         "rpc " + twin.getName() + " and rpc " + method.getName() + " have the same path, " + path,
                         "rename one of them");
         }
+    }
+
+    private void checkStart(MethodDescriptor method) {
+        if (method.getOptions().hasExtension(OptionsProto.startsWith)
+                && ProcessService.startFieldOf(method).isEmpty())
+            refuse(
+                    sources.of(method),
+                    "the option starts_with does not fit rpc " + method.getName(),
+                    "give it to a signal of a process, and name a field of "
+                            + method.getInputType().getName() + " whose message is the request of Run");
     }
 
     private void checkCacheControl(MethodDescriptor method) {

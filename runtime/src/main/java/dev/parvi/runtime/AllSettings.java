@@ -10,6 +10,7 @@ import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.OpenPortSettings;
 import dev.parvi.runtime.console.ConsoleSettings;
+import dev.parvi.runtime.consumers.LimitSettings;
 import dev.parvi.runtime.risks.RiskSettings;
 import dev.parvi.sharding.ShardingSettings;
 import dev.parvi.traces.TracesSettings;
@@ -24,7 +25,8 @@ record AllSettings(
         MetricsSettings metrics,
         ConsoleSettings console,
         TracesSettings traces,
-        RiskSettings risks) {
+        RiskSettings risks,
+        LimitSettings limits) {
     /** Reads the settings of the other components. Throws {@link dev.parvi.runtime.config.StartFailure} if one of them is invalid or dangerous. */
     static AllSettings from(Config config, NodeSettings node, Hosting hosting) {
         DangerousSettings.refuse(config);
@@ -41,6 +43,7 @@ record AllSettings(
                 NodeSettings.reading(() -> MetricsSettings.from(config)),
                 NodeSettings.reading(() -> ConsoleSettings.from(config)),
                 NodeSettings.reading(() -> TracesSettings.from(config)),
-                NodeSettings.reading(() -> RiskSettings.from(config)));
+                NodeSettings.reading(() -> RiskSettings.from(config)),
+                NodeSettings.reading(() -> LimitSettings.from(config)));
     }
 }

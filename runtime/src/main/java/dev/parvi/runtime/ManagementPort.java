@@ -16,6 +16,7 @@ import dev.parvi.runtime.management.ConsumerRoutes;
 import dev.parvi.runtime.management.DeletionRoutes;
 import dev.parvi.runtime.management.ExplainRoutes;
 import dev.parvi.runtime.management.HistoryRoutes;
+import dev.parvi.runtime.management.LimitRoutes;
 import dev.parvi.runtime.management.ManagementRoutes;
 import dev.parvi.runtime.management.ManagementServer;
 import dev.parvi.runtime.management.NodeComponents;
@@ -69,6 +70,7 @@ final class ManagementPort {
             new DeletionRoutes(code.entities(), node, snapshots).addTo(server);
             new ConsumerRoutes(positions, processes).addTo(server);
             new ProcessRoutes(processes).addTo(server);
+            new LimitRoutes(node.limits()).addTo(server);
             new TimelineRoutes(node, code.consumers(), code.connectors()::topics).addTo(server);
             console(node, all.console()).addTo(server);
         }

@@ -23,6 +23,7 @@ import dev.parvi.runtime.config.ServiceSettings;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.consumers.ConsumerAdmin;
 import dev.parvi.runtime.consumers.Consumers;
+import dev.parvi.runtime.consumers.NodeLimits;
 import dev.parvi.runtime.consumers.ProcessAdmin;
 import dev.parvi.runtime.health.Liveness;
 import dev.parvi.runtime.health.Readiness;
@@ -149,6 +150,8 @@ final class NodeStarter {
         var history = new NodeHistory(journal, entities, queries, generation);
         var clients = serveClients(system, code, entities, history, generation, signIn, standby);
 
+        var limits = new NodeLimits(system, all.limits());
+        termination.thenRun(limits::close);
         var node = new NodeComponents(
                 settings,
                 hosting,
@@ -158,6 +161,7 @@ final class NodeStarter {
                 store,
                 inStore,
                 entities,
+                limits.limits(),
                 clients,
                 backup.orElse(null),
                 code.typeNames(),

@@ -126,7 +126,8 @@ final class NodeTasks {
     }
 
     private Consumers start(List<String> purged, ClientWithLists client, ServedCode code, int idBytesMax) {
-        var started = Consumers.start(node.system(), code.consumers(), purged, client, code.entities(), idBytesMax);
+        var started = Consumers.start(
+                node.system(), code.consumers(), purged, client, code.entities(), idBytesMax, node.limits());
         node.entities().onStored((type, entity, revision, event) -> started.onStored(type, entity, revision));
         node.entities().runTurns(started.turns());
         return started;

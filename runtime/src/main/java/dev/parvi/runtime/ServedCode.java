@@ -11,6 +11,7 @@ import dev.parvi.runtime.code.Connectors;
 import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.consumers.Consumers;
+import dev.parvi.runtime.consumers.NodeLimits;
 import dev.parvi.runtime.health.Probe;
 import dev.parvi.runtime.outputs.Webhooks;
 import dev.parvi.sharding.MemberRoles;
@@ -65,6 +66,7 @@ record ServedCode(
         roles.add(Consumers.EARLY_ROLE);
         roles.add(MemberRoles.EVENT_NAMES);
         roles.add(MemberRoles.JOURNAL);
+        roles.add(NodeLimits.ROLE);
         if (settings.consumerWorkers() > DeliveryStore.WORKERS) roles.add(Consumers.DIVISION_ROLE);
         if (settings.runsConsumers()) roles.addAll(Consumers.roles(consumers, types()));
         return roles;

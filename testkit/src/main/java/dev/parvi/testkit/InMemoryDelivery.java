@@ -6,6 +6,7 @@ import dev.parvi.core.delivery.DeliveryContext;
 import dev.parvi.core.delivery.DurableStep;
 import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.core.delivery.NextAttempt;
+import dev.parvi.core.delivery.StepWaits;
 import dev.parvi.core.lists.ListPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.CommandOutcome;
@@ -96,7 +97,7 @@ final class InMemoryDelivery implements DeliveryClient {
     public StepResult resultOf(DurableStep<?> step) {
         try {
             for (var number = 1; !results.containsKey(step.storedName()); number++) {
-                var attempt = step.run(number);
+                var attempt = attempt(step, number);
                 var failure = attempt.failure();
                 if (failure == null) results.put(step.storedName(), attempt.result());
                 else if (!(failure instanceof NextAttempt)) throw unchecked(failure);
@@ -105,5 +106,15 @@ final class InMemoryDelivery implements DeliveryClient {
             throw unchecked(interrupted);
         }
         return Objects.requireNonNull(results.get(step.storedName()));
+    }
+
+    /** A scenario has no time, so the pause that a step asks for is over at once. */
+    private static DurableStep.Attempt attempt(DurableStep<?> step, int number) throws InterruptedException {
+        for (var pauses = 1; ; pauses++)
+            try {
+                return step.run(number);
+            } catch (StepWaits waits) {
+                if (pauses == 1_000) throw new AssertionError(step + " has asked for 1,000 pauses", waits);
+            }
     }
 }

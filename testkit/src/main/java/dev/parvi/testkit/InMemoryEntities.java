@@ -41,6 +41,20 @@ public final class InMemoryEntities implements EntityClient {
         return this;
     }
 
+    /**
+     * Lets each later attempt of the steps with this name take this long in the time of {@link #advance}. Their code runs at its start. They keep their
+     * permit until its end, and lose their result if their time limit or a cancellation comes first.
+     */
+    public synchronized InMemoryEntities stepTakes(String name, Duration time) {
+        node.setStepLength(name, time);
+        return this;
+    }
+
+    /** Returns the time that the entities have, which {@link #advance} moves. A fake provider can note it for each request. */
+    public Instant now() {
+        return node.now();
+    }
+
     /** Lets time pass for the entities: sends the commands that consumers have scheduled for this time, and lets idle entities and old keys expire. */
     public synchronized void advance(Duration time) {
         node.advanceTo(node.now().plus(time));

@@ -1,6 +1,7 @@
 package dev.parvi.testkit;
 
 import dev.parvi.testkit.simulation.KeyedCalls;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -17,6 +18,15 @@ public final class SimulatedProvider {
      */
     public void call(String key, String request) {
         calls.call(key, request);
+    }
+
+    /**
+     * Lets a seed fail if more requests than these arrive in any such period. Each node that has failed so far may add as many. For five at once,
+     * give the step a {@linkplain Simulation#stepTakes length}, and accept five in that time.
+     */
+    public SimulatedProvider accepts(int requests, Duration period) {
+        calls.limit(requests, period);
+        return this;
     }
 
     /** Returns the requests that were executed in the current seed, in their order. */

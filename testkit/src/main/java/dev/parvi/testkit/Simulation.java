@@ -111,6 +111,12 @@ public final class Simulation {
         return this;
     }
 
+    /** Lets each attempt of the steps with this name take this long, as {@link InMemoryEntities#stepTakes} does. */
+    public Simulation stepTakes(String name, Duration time) {
+        surroundings.setStepLength(name, time);
+        return this;
+    }
+
     /** Adds a system that consumers call. A seed fails if it executes one request twice. */
     public Simulation provider(SimulatedProvider provider) {
         surroundings.addProvider(provider.calls);

@@ -2,6 +2,7 @@ package dev.parvi.core.delivery;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.parvi.core.limits.Ticket;
 import dev.parvi.core.lists.ListPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.CommandOutcome;
@@ -18,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -51,6 +53,7 @@ public final class CommandSender implements DeliveryClient {
     private final Queue<Runnable> reports = new ConcurrentLinkedQueue<>();
     private final Map<String, ArrayDeque<EntityCall>> byReceiver = new LinkedHashMap<>();
 
+    private @Nullable Ticket permit;
     private String lastProblem = "";
     private long differsAt = Tick.NEVER;
     private boolean isStalled;
@@ -82,6 +85,17 @@ public final class CommandSender implements DeliveryClient {
     /** Lets queries and lists get new answers in place of the recorded ones. */
     public void askAgain() {
         answers.replaceRecorded();
+    }
+
+    /** Gives the delivery the permit that one of its steps has waited for. */
+    public void permit(@Nullable Ticket granted) {
+        permit = granted;
+    }
+
+    private @Nullable Ticket takePermit() {
+        var taken = permit;
+        permit = null;
+        return taken;
     }
 
     public Activity activity() {
@@ -118,7 +132,7 @@ public final class CommandSender implements DeliveryClient {
         var added = new StepRun(host, activity, actions, step, answers.count());
         runs.add(added);
         host.wake();
-        if (isClosed) throw DeliveryContext.ended();
+        if (isClosed && !added.result().isDone()) throw DeliveryContext.ended();
         return Failures.await(added.result());
     }
 
@@ -233,8 +247,8 @@ public final class CommandSender implements DeliveryClient {
         isStalled = !byReceiver.isEmpty() && lists.isEmpty() && runs.isEmpty();
         for (var run : runs) {
             if (run.needsAttempt(context.isForced()))
-                if (plan.contains(run.intent())) run.start(now);
-                else unplanned.add(run.intent());
+                if (!plan.contains(run.intent())) unplanned.add(run.intent());
+                else if (run.isAdmitted(permit)) run.start(run.isLimited() ? takePermit() : null, now);
             next = Math.min(next, run.endsAt());
             isSending |= run.hasStarted();
         }
@@ -288,6 +302,7 @@ public final class CommandSender implements DeliveryClient {
     void close(@Nullable Throwable failure) {
         for (var report = reports.poll(); report != null; report = reports.poll()) activity.run(report);
         isClosed = true;
+        Optional.ofNullable(takePermit()).ifPresent(Ticket::close);
         if (failure == null) return;
         for (var run = runs.poll(); run != null; run = runs.poll()) run.close(failure);
         var open = new ArrayList<CompletableFuture<?>>();

@@ -5,14 +5,17 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Value;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.Limit;
 import dev.parvi.entity.ResultValues;
 import dev.parvi.entity.Retry;
+import dev.parvi.entity.RetryAfter;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.loading.ContextLoader;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.StepResult;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,9 @@ public final class DurableStep<T> {
     /** @param retry null if the step does not give up */
     DurableStep(String name, Class<T> type, @Nullable Retry retry, Callable<T> code) {
         ResultValues.requireSupported(type);
+        if (retry != null && retry.timeout().compareTo(Retry.TIMEOUT_MAX) > 0)
+            throw new IllegalArgumentException("timeout: must be at most " + Retry.TIMEOUT_MAX.toSeconds()
+                    + " seconds in a consumer, not " + retry.timeout() + "; start a process for longer work");
         this.name = name;
         this.storedName = ScheduledCommands.stored("step", name);
         this.type = type;
@@ -74,11 +80,15 @@ public final class DurableStep<T> {
         return storedName;
     }
 
+    Optional<Limit> limit() {
+        return retry == null ? Optional.empty() : retry.limit();
+    }
+
     Duration timeout() {
         return retry == null ? Retry.TIMEOUT_MAX : retry.timeout();
     }
 
-    /** Runs the code on this thread. Throws what does not count as an attempt: an error, an interruption, or a result that cannot be stored. */
+    /** Runs the code on this thread. Throws what does not count as an attempt: an error, an interruption, {@link StepWaits}, or a result that cannot be stored. */
     public Attempt run(int number) throws InterruptedException {
         return run(number, "");
     }
@@ -93,6 +103,8 @@ public final class DurableStep<T> {
         } catch (ResultValues.Unencodable unfit) {
             throw unstorable(unfit);
         } catch (Exception failure) {
+            if (Failures.cause(failure) instanceof RetryAfter later)
+                throw new StepWaits(limit().orElse(null), later.pause());
             return failed(number, failure);
         } finally {
             RUNNING.remove();

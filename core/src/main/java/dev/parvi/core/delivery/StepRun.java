@@ -1,13 +1,16 @@
 package dev.parvi.core.delivery;
 
 import dev.parvi.core.delivery.DurableStep.Attempt;
+import dev.parvi.core.limits.Ticket;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.PlannedStep;
 import dev.parvi.protobuf.StepResult;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,8 +113,23 @@ final class StepRun {
         return true;
     }
 
-    void start(Tick now) {
+    /** Returns whether the step may begin with this permit. Otherwise it ends the delivery until it has one. */
+    boolean isAdmitted(@Nullable Ticket permit) {
         host.beforeStep();
+        var limit = step.limit();
+        if (limit.isEmpty()
+                || permit != null && permit.limit().equals(limit.get().name())) return true;
+        host.limits().define(limit.get(), host.observer()::onAdvice);
+        attempt = host.watch(CompletableFuture.failedFuture(new StepWaits(limit.get(), Duration.ZERO)));
+        return false;
+    }
+
+    boolean isLimited() {
+        return step.limit().isPresent();
+    }
+
+    /** @param permit is closed when the code has returned */
+    void start(@Nullable Ticket permit, Tick now) {
         var started = host.watch(new CompletableFuture<Attempt>());
         attempt = started;
         number = 1
@@ -122,13 +140,29 @@ final class StepRun {
         endsAt = now.after(step.timeout());
         var activity = delivery.step(step.name());
         var unused = started.whenComplete((ended, failure) -> activity.end(failure == null ? ended.cause() : failure));
-        interrupt = host.runIsolated(() -> activity.run(() -> {
-            try {
-                started.complete(step.run(number, activity.traceparent()));
-            } catch (InterruptedException | RuntimeException | Error failure) {
-                started.completeExceptionally(failure);
-            }
-        }));
+        var isTaken = new AtomicBoolean();
+        var interruptThread = host.runIsolated(() -> {
+            if (!isTaken.getAndSet(true)) activity.run(() -> run(permit, activity, started));
+        });
+        interrupt = () -> {
+            if (!isTaken.getAndSet(true) && permit != null) permit.close();
+            interruptThread.run();
+        };
+    }
+
+    private void run(@Nullable Ticket permit, Activity activity, CompletableFuture<Attempt> started) {
+        var length = host.lengthOf(step.name());
+        var isTooLong = length.compareTo(step.timeout()) > 0;
+        if (permit != null) permit.begin();
+        try {
+            var ended = step.run(number, activity.traceparent());
+            started.complete(isTooLong ? step.timedOut(number) : ended);
+        } catch (InterruptedException | RuntimeException | Error failure) {
+            if (permit != null && failure instanceof StepWaits waits) permit.pauseLimit(host.withJitter(waits.pause()));
+            started.completeExceptionally(failure);
+        } finally {
+            if (permit != null) permit.closeAfter(isTooLong ? step.timeout() : length);
+        }
     }
 
     boolean hasStarted() {

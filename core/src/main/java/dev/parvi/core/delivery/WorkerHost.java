@@ -1,5 +1,6 @@
 package dev.parvi.core.delivery;
 
+import dev.parvi.core.limits.Limits;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.timers.Schedule;
@@ -74,6 +75,21 @@ public interface WorkerHost {
     /** Reports that the worker of a quarter is divided and has nothing left to do. It then ends. Called on any thread. */
     default void onReplaced() {}
 
+    /** Returns the limits of this node. */
+    default Limits limits() {
+        throw new UnsupportedOperationException("steps with a limit cannot run here");
+    }
+
+    /** Returns how much virtual time each attempt of a step takes in a test. */
+    default Duration lengthOf(String step) {
+        return Duration.ZERO;
+    }
+
+    /** Returns a pause that is a little longer at random, except in tests, so that the clients of a system do not return together. */
+    default Duration withJitter(Duration pause) {
+        return pause;
+    }
+
     /** Throws if the code of steps must not run here. */
     default void beforeStep() {}
 
@@ -104,6 +120,9 @@ public interface WorkerHost {
         }
 
         default void onHandled() {}
+
+        /** Reports that a delivery has ended because its step waits. */
+        default void onWaiting(String entity) {}
 
         /** Reports that the event of {@link #onHandled} was handled before the feed contained it. */
         default void onHandledEarly() {}

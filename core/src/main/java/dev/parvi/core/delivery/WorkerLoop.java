@@ -17,6 +17,14 @@ public interface WorkerLoop {
      */
     default void hint(Map<String, Long> revisions, Tick now) {}
 
+    /** Takes the news that the tasks of a process have changed at this revision. Thread-safe. */
+    default void hintTasks(String process, long revision) {}
+
+    /** Returns whether steps of processes wait or run here. Their attempts go on after the end of the worker. Thread-safe. */
+    default boolean hasTasks() {
+        return false;
+    }
+
     /** Ends the work after what is under way. Call {@link #advance} until {@link #hasEnded}. */
     void stop();
 

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the steps that consumers have run on an old store, and of which its successor has no record. They may have reached other systems. */
@@ -147,8 +148,10 @@ public final class LostSteps {
     }
 
     private static List<ProcessCall> stepsIn(Logs.Entry event) {
-        return StoredCalls.eventIn(event).getRecorded().getCallsList().stream()
-                .filter(call -> call.getKind() == ProcessCall.Kind.STEP)
+        var stored = StoredCalls.eventIn(event);
+        return Stream.concat(stored.getRecorded().getCallsList().stream(), Stream.of(stored.getAttempted()))
+                .filter(call -> call.getKind() == ProcessCall.Kind.STEP
+                        && (!call.hasTask() || call.getTask().getBegun() > 0))
                 .toList();
     }
 

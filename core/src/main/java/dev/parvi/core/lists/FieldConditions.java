@@ -25,6 +25,7 @@ public final class FieldConditions {
     private static final Set<JavaType> NUMBERS = Set.of(JavaType.INT, JavaType.LONG, JavaType.FLOAT, JavaType.DOUBLE);
 
     private final EntityType<?, ?> type;
+    private final ListIndex.Root root;
     private final Map<Condition, List<Object>> values = new LinkedHashMap<>();
     /** The names of parameters as they were sent, by the JSON names of their fields. */
     private final Map<String, String> parameters = new HashMap<>();
@@ -37,6 +38,7 @@ public final class FieldConditions {
 
     public FieldConditions(EntityType<?, ?> type, String hint) {
         this.type = type;
+        this.root = ListIndex.Root.of(type.service(), type.initialState().getDescriptorForType());
         this.hint = hint;
     }
 
@@ -108,10 +110,24 @@ public final class FieldConditions {
 
     private ListPlan plan(List<ListIndex.Field> contained) {
         try {
-            return ListPlan.of(type, filters(), order, isDescending, contained);
+            return ListPlan.of(type, withStatus(filters(), contained), order, isDescending, contained);
         } catch (Rejection rejection) {
             throw invalid(parameters.getOrDefault(rejection.field(), rejection.field()), rejection.message());
         }
+    }
+
+    /** The indexes of a custom status begin with the status of the process, which a request need not name. */
+    private List<ListFilter> withStatus(List<ListFilter> filters, List<ListIndex.Field> contained) {
+        var named = Stream.of(filters.stream().map(ListFilter::field), Stream.ofNullable(order), contained.stream())
+                .flatMap(each -> each);
+        if (named.noneMatch(ListIndex.Field::isInStatus)) return filters;
+        var status = root.field("status");
+        if (filters.stream().anyMatch(filter -> filter.field().equals(status))) return filters;
+        var all = status.last().getEnumType().getValues();
+        return Stream.concat(
+                        Stream.of(new ListFilter(status, Operator.EQUAL, List.copyOf(all.subList(1, all.size())))),
+                        filters.stream())
+                .toList();
     }
 
     private Condition condition(String name) {
@@ -126,7 +142,7 @@ public final class FieldConditions {
 
     private boolean isField(String name) {
         try {
-            ListIndex.Field.of(type.initialState().getDescriptorForType(), name);
+            root.field(name);
             return true;
         } catch (IllegalArgumentException unsuitable) {
             return false;
@@ -135,7 +151,7 @@ public final class FieldConditions {
 
     private ListIndex.Field field(String parameter, String name) {
         try {
-            return ListIndex.Field.of(type.initialState().getDescriptorForType(), name);
+            return root.field(name);
         } catch (IllegalArgumentException unsuitable) {
             throw invalid(parameter, unsuitable.getMessage() + hint);
         }

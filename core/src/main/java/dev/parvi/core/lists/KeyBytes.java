@@ -3,7 +3,9 @@ package dev.parvi.core.lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.schema.ListIndex;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -54,7 +56,12 @@ final class KeyBytes {
         for (var outer : field.path()) {
             if (outer == last) break;
             if (!message.hasField(outer)) return List.of(of(last, null));
-            message = (Message) message.getField(outer);
+            message = message.getField(outer) instanceof ByteString status
+                    ? Calls.parse(
+                            DynamicMessage.getDefaultInstance(
+                                    field.path().get(1).getContainingType()),
+                            status)
+                    : (Message) message.getField(outer);
         }
         if (!last.isRepeated())
             return List.of(of(last, last.hasPresence() && !message.hasField(last) ? null : message.getField(last)));

@@ -139,6 +139,18 @@ public record ListPlan(ListIndex index, List<ListRange> ranges, boolean isDescen
                     "groupBy", type + " has no index without a repeated field, so its entities cannot be counted");
         var line = fields.stream().map(ListIndex.Field::name).collect(Collectors.joining(", "));
         var state = type.initialState().getDescriptorForType();
+        if (type.isProcess()) {
+            var own = fields.stream()
+                    .filter(field -> !field.name().equals("status"))
+                    .toList();
+            if (own.isEmpty() || !own.stream().allMatch(ListIndex.Field::isInStatus))
+                return invalid(
+                        fields.get(0),
+                        "processes are listed by status and startedAt, or by status and the fields of customStatus");
+            fields = own;
+            state = own.get(0).path().get(1).getContainingType();
+            line = own.stream().map(field -> field.name().split("\\.", 2)[1]).collect(Collectors.joining(", "));
+        }
         try {
             ListIndex.parse(state, line);
         } catch (IllegalArgumentException impossible) {

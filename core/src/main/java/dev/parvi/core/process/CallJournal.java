@@ -1,16 +1,20 @@
 package dev.parvi.core.process;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.util.StoredShape;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.Tasks;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
+import dev.parvi.protobuf.ProcessCallOrBuilder;
 import dev.parvi.protobuf.ProcessFailure;
 import dev.parvi.protobuf.ProcessIntervention;
+import dev.parvi.protobuf.ProcessJoin;
 import dev.parvi.protobuf.ProcessRecord;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessWait;
@@ -52,6 +56,8 @@ final class CallJournal {
     /** The places of the calls from which a rejection or the failure of a step has come. */
     private final Map<Throwable, List<Integer>> sources = new IdentityHashMap<>(2);
 
+    private @Nullable ByteString status;
+    private @Nullable ByteString storedStatus;
     private int part;
     private int commands;
     private int passedCalls;
@@ -71,6 +77,7 @@ final class CallJournal {
         this.calls = new CallList(state.getCallsList());
         this.visits = new CallList(state.getVisitsList());
         this.commands = state.getCommands();
+        this.storedStatus = state.hasCustomStatus() ? state.getCustomStatus() : null;
         if (start.isForced() && state.getHold().getReason() == HoldReason.CODE_DIFFERS)
             unstored.getInterventionBuilder()
                     .setKind(ProcessIntervention.Kind.FORCED)
@@ -101,13 +108,14 @@ final class CallJournal {
         list().meet(call);
         if (!difference.isEmpty())
             call = list().set(call.toBuilder().setDigest(asked.getDigest()).setCompensations(asked.getCompensations()));
-        if (!Calls.isOpen(call)) pass(call);
+        if (!Calls.isOpen(call) || call.getKind() == Kind.STEP && call.hasTask()) pass(call);
         return call;
     }
 
     private static String differenceOf(ProcessCall recorded, ProcessCall.Builder asked) {
         if (!recorded.getDigest().isEmpty() && !recorded.getDigest().equals(asked.getDigest()))
-            return "it waits for " + Calls.describe(recorded) + " with another time";
+            return "it waits for " + Calls.describe(recorded)
+                    + (recorded.hasJoin() ? " with other tasks or another time" : " with another time");
         return recorded.getKind() != Kind.MARKER && asked.getCompensations() < recorded.getCompensations()
                 ? "it has " + asked.getCompensations() + " compensations instead of " + recorded.getCompensations()
                         + " at " + Calls.describe(recorded)
@@ -117,10 +125,16 @@ final class CallJournal {
     private void pass(ProcessCall call) {
         if (call.getKind() == Kind.MARKER || isVisiting) return;
         nowMillis = Math.max(nowMillis, call.getTimeMillis());
+        if (isJoin(call)) return;
         passedCalls++;
         passedBytes += call.getName().length()
                 + call.getValue().size()
                 + call.getRejection().getSerializedSize();
+    }
+
+    /** Returns whether a wait is only for the end of steps, and so part of their calls. */
+    private static boolean isJoin(ProcessCallOrBuilder call) {
+        return call.hasJoin() && call.getJoin().getMode() == ProcessJoin.Mode.ALL;
     }
 
     /**
@@ -131,9 +145,9 @@ final class CallJournal {
         var isChild = call.getKind() == Kind.PROCESS;
         if (!isChild && isClosed()) throw endPart();
         requireMet(Calls.describe(call.build()));
-        if (!isChild && isCancelled() && (isWait || !calls.hasOutstanding())) throw endPart();
+        if (!isChild && !isJoin(call) && isCancelled() && (isWait || !calls.hasOutstanding())) throw endPart();
         var factor = part > 0 ? FOR_COMPENSATIONS : 1;
-        if (!isChild && (passedCalls >= factor * CALLS_MAX || passedBytes >= factor * BYTES_MAX))
+        if (!isChild && (passedCalls >= factor * CALLS_MAX && !isJoin(call) || passedBytes >= factor * BYTES_MAX))
             throw guard.hold(new Withheld(
                     HoldReason.LIMIT_REACHED,
                     "a process may have 10,000 calls, and 1 MiB with their replies; use forEach or continueWith"));
@@ -238,7 +252,18 @@ final class CallJournal {
                 .addAllCalls(calls.takeChanges())
                 .addAllVisits(visits.takeChanges());
         unstored.clear();
+        if (write.hasWait() && calls.all().stream().anyMatch(Tasks::isPendingStep))
+            write.getWaitBuilder().setHasTasks(true);
+        // A replay that is held early has only got to an earlier status.
+        if (status != null && !status.equals(storedStatus) && calls.firstUnmet() == null) {
+            write.getRecordBuilder().setCustomStatus(status);
+            storedStatus = status;
+        }
         return effects.write(write);
+    }
+
+    void setStatus(ByteString custom) {
+        status = custom;
     }
 
     /** Stores the end of a turn that was stopped. */

@@ -22,7 +22,6 @@ import dev.parvi.protobuf.ProcessWrite;
 import dev.parvi.protobuf.schema.ProcessService;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -104,14 +103,15 @@ final class DeliveryEffects implements TurnEffects {
     }
 
     @Override
-    public Optional<ProcessCall> attempt(ProcessCall step, Duration timeout, Callable<ProcessCall> code) {
+    public Optional<ProcessCall> attempt(
+            ProcessCall step, Duration timeout, StepCode code, CompletableFuture<Void> turn) {
         context.onProgress();
         try {
             return Optional.of(context.once(
                     StoredCalls.nameInDelivery(step),
                     ProcessCall.class,
                     Retry.times(1).within(timeout),
-                    code));
+                    code::run));
         } catch (StepFailed slow) {
             return Optional.empty();
         }

@@ -13,6 +13,7 @@ import dev.parvi.entity.util.RecordedClient;
 import dev.parvi.process.Awaitable;
 import dev.parvi.process.First;
 import dev.parvi.process.ProcessContext;
+import dev.parvi.process.Task;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.SignalSource;
 import dev.parvi.protobuf.HoldReason;
@@ -22,6 +23,7 @@ import dev.parvi.protobuf.ProcessWait;
 import dev.parvi.protobuf.schema.ProcessService;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -34,16 +36,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The context that the function of a process gets for one turn. It checks each use, and passes it on. */
 final class FunctionContext implements ProcessContext, SignalSource, RecordedClient {
+    private static final int STATUS_BYTES_MAX = 16 << 10;
+
     private final TurnRunner.Scope scope;
     private final FunctionGuard guard;
     private final CallJournal journal;
     private final ProcessCommands commands;
     private final ProcessSteps steps;
     private final ProcessLists lists;
+    private final StartedTasks tasks;
     private final Random random;
     private final Map<String, Boolean> markers = new HashMap<>();
 
@@ -54,6 +60,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
         this.commands = new ProcessCommands(scope);
         this.steps = new ProcessSteps(scope);
         this.lists = new ProcessLists(scope, commands);
+        this.tasks = new StartedTasks(scope, this::enterInOrder);
         var ofFunction = scope.keys().randomOfFunction(journal.now());
         this.random = new Random(0) {
             @Override
@@ -157,6 +164,74 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
         return steps.run(new ProcessSteps.Request<>(name, digestOf(input), type, retry, code), undo);
     }
 
+    @Override
+    public <T> Task<T> startStep(String name, Object input, Class<T> type, Retry retry, Step<T> code) {
+        return start(() -> steps.start(new ProcessSteps.Request<>(name, digestOf(input), type, retry, code), null));
+    }
+
+    @Override
+    public <T> Task<T> startStep(String name, Object input, Class<T> type, Retry retry, Step<T> code, Undo<T> undo) {
+        return start(() -> steps.start(new ProcessSteps.Request<>(name, digestOf(input), type, retry, code), undo));
+    }
+
+    @Override
+    public <T> Task<T> startChild(Supplier<? extends CompletableFuture<T>> run) {
+        return start(() -> commands.startChild(run));
+    }
+
+    private <T> Task<T> start(Supplier<StartedTasks.Work<T>> work) {
+        enterInOrder();
+        requireJournal("a task");
+        return tasks.add(work);
+    }
+
+    @Override
+    public <R> List<R> all(List<? extends Task<? extends R>> started) {
+        enterInOrder();
+        return tasks.all(started);
+    }
+
+    void finishTasks() {
+        tasks.finish();
+    }
+
+    @Override
+    public void recordProgress(String progress) {
+        guard.uncatchable(() -> {
+            progress().record(progress);
+            return progress;
+        });
+    }
+
+    @Override
+    public Optional<String> lastProgress() {
+        return Optional.of(progress().last()).filter(text -> !text.isEmpty());
+    }
+
+    private StepProgress progress() {
+        return guard.progress()
+                .orElseThrow(() ->
+                        guard.misuse("only the thread of a step has a progress; the function has process.status"));
+    }
+
+    @Override
+    public void status(Message status) {
+        enterOutsideOfVisits("set the status, because a replay skips it");
+        var type = status.getDescriptorForType();
+        if (!ProcessService.statusOf(scope.start().process().type().service()).equals(Optional.of(type)))
+            throw guard.misuse(
+                    "process.status needs the message that the option of the process names, as in {status: \""
+                            + type.getName() + "\"}");
+        if (status.getSerializedSize() > STATUS_BYTES_MAX)
+            throw guard.hold(new Withheld(HoldReason.LIMIT_REACHED, "the status has more than 16 KiB"));
+        if (scope.start().state().getJournaled()) journal.setStatus(status.toByteString());
+        else
+            scope.start()
+                    .host()
+                    .observer()
+                    .onAdvice("process.status has no effect until all nodes have this release of Parvi");
+    }
+
     private ByteString digestOf(Object input) {
         return guard.guarded(() -> ResultValues.digestOf(input));
     }
@@ -180,17 +255,22 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     @Override
     public First first(Awaitable... any) {
         enterInOrder();
-        if (any.length == 0) throw guard.misuse("first needs a signal or a time");
+        if (any.length == 0) throw guard.misuse("first needs a signal, a task or a time");
         var signals = new TreeMap<String, Awaitable.Signal>();
+        var started = new ArrayList<Task<?>>();
         var end = Instant.MAX;
         for (var each : any)
             if (each instanceof Awaitable.Signal signal) signals.put(signal.rpc(), requireOwn(signal));
+            else if (each instanceof Task<?> task) started.add(task);
             else if (each instanceof Awaitable.Until until && until.time().isBefore(end)) end = until.time();
         if (signals.size() > 1) requireJournal("first with several signals");
-        var call = await(
-                signals.isEmpty() ? Kind.SLEEP : Kind.SIGNAL,
-                String.join(Calls.OR, signals.keySet()),
-                ProcessWait.newBuilder().setUntil(Calls.timestamp(end)));
+        var call = !started.isEmpty()
+                ? tasks.first(started, signals.keySet(), end)
+                : await(
+                        signals.isEmpty() ? Kind.SLEEP : Kind.SIGNAL,
+                        String.join(Calls.OR, signals.keySet()),
+                        ProcessWait.newBuilder().setUntil(Calls.timestamp(end)));
+        for (var task : started) if (tasks.hasWon(task, call)) return new First(task, task);
         if (!call.hasValue()) return new First(until(end), end);
         var winner = Objects.requireNonNull(signals.get(Calls.signalOf(call)));
         return new First(winner, journal.read(winner.prototype(), call));
@@ -218,6 +298,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
             throw guard.hold(new Withheld(
                     HoldReason.LIMIT_REACHED,
                     "the request of continueWith has more than 448 KiB; store the data in entities"));
+        tasks.finish();
         throw journal.continueWith(Calls.answered(ProcessCall.newBuilder(), request)
                 .setDigest(scope.keys().next(request))
                 .build());
@@ -274,6 +355,6 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
         guard.enter();
         if (commands.isInGroup() || lists.isInDelivery())
             throw guard.misuse(
-                    "the code of all and forEach can only send commands and queries; use a loop for steps and waits");
+                    "the code of all and forEach can only send commands and queries; for steps, pass the tasks of startStep to all");
     }
 }

@@ -4,6 +4,7 @@ import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.HoldReason;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +19,7 @@ final class FunctionGuard {
     private static final Duration CHECKED_EVERY = Duration.ofSeconds(10);
     private static final int IDLE_CHECKS_MAX = 6;
     private static final Duration SPIN_PAUSE = Duration.ofMillis(100);
-    private static final ThreadLocal<@Nullable FunctionGuard> IN_STEP = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable InStep> IN_STEP = new ThreadLocal<>();
 
     private final TurnHost host;
     private final Set<Thread> dismissed = ConcurrentHashMap.newKeySet(1);
@@ -28,6 +29,8 @@ final class FunctionGuard {
     private int idleChecks;
     private int waits;
     private boolean hasLateCall;
+
+    private record InStep(FunctionGuard guard, StepProgress progress) {}
 
     FunctionGuard(TurnHost host) {
         this.host = host;
@@ -75,7 +78,7 @@ final class FunctionGuard {
             throw new Stop(Stop.Kind.LOST, null);
         }
         synchronized (this) {
-            if (IN_STEP.get() == this)
+            if (progress().isPresent())
                 throw misuse("a step cannot use its process, because a replay skips it; return a result instead");
             if (thread != Thread.currentThread())
                 throw misuse(
@@ -92,7 +95,7 @@ final class FunctionGuard {
 
     /** Returns whether the code of the current thread is a step, or a function that is not stopped and meets the condition. */
     synchronized boolean isLive(BooleanSupplier ofFunction) {
-        return IN_STEP.get() == this
+        return progress().isPresent()
                 || !Thread.currentThread().equals(thread)
                 || stop == null && ofFunction.getAsBoolean();
     }
@@ -154,9 +157,16 @@ final class FunctionGuard {
         idleChecks = 0;
     }
 
-    /** Runs the code of a step, which a test runs on the thread of the function. */
-    <T> T inStep(Callable<T> code) throws Exception {
-        IN_STEP.set(this);
+    /** Returns the progress of the step that the current thread runs. */
+    Optional<StepProgress> progress() {
+        return Optional.ofNullable(IN_STEP.get())
+                .filter(step -> step.guard == this)
+                .map(InStep::progress);
+    }
+
+    /** Runs the code of a step, perhaps on the thread of the function. */
+    <T> T inStep(StepProgress progress, Callable<T> code) throws Exception {
+        IN_STEP.set(new InStep(this, progress));
         try {
             return code.call();
         } finally {

@@ -13,6 +13,7 @@ import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.StepFailed;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.ProcessCall;
@@ -26,7 +27,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** Writes the journal through the entity of the process, sends its commands, and runs its steps. Not thread-safe. */
-final class JournalEffects implements TurnEffects {
+class JournalEffects implements TurnEffects {
     private final TurnRunner.Start start;
     private final TurnHost host;
     private final Activity activity;
@@ -90,7 +91,8 @@ final class JournalEffects implements TurnEffects {
                 && record.hasHold()
                 && record.getHold().equals(start.state().getHold())
                 && record.getCallsCount() + record.getVisitsCount() == 0
-                && !record.hasFailure();
+                && !record.hasFailure()
+                && !record.hasCustomStatus();
     }
 
     /** A write whose answer was lost is rejected like the write of a second runner. The worker then continues from the stored state. */
@@ -153,20 +155,20 @@ final class JournalEffects implements TurnEffects {
     }
 
     @Override
-    public Optional<ProcessCall> attempt(ProcessCall step, Duration timeout, Callable<ProcessCall> code) {
+    public Optional<ProcessCall> attempt(
+            ProcessCall step, Duration timeout, StepCode code, CompletableFuture<Void> turn) {
         var traced = activity.step(step.getName());
+        var returned = new CompletableFuture<ProcessCall>();
         var ended = new CompletableFuture<Optional<ProcessCall>>();
-        var unused = ended.whenComplete((outcome, failure) -> traced.end(
-                failure != null || outcome.filter(ProcessCall::hasValue).isPresent()
-                        ? failure
-                        : new StepFailed("the attempt has failed")));
-        var interrupt = host.runIsolated(() -> traced.run(() -> {
-            try {
-                ended.complete(Optional.of(code.call()));
-            } catch (Exception | Error failure) {
-                ended.completeExceptionally(failure);
+        end(traced, ended.thenApply(outcome -> outcome.orElse(ProcessCall.getDefaultInstance())));
+        var unused = returned.whenComplete((outcome, failure) -> {
+            if (failure != null) ended.completeExceptionally(failure);
+            else if (!ended.complete(Optional.of(outcome)) && outcome.hasValue()) {
+                var unusedReport =
+                        turn.exceptionally(held -> null).thenCompose(over -> code.reportLate(outcome, traced));
             }
-        }));
+        });
+        var interrupt = host.runIsolated(() -> traced.run(() -> complete(returned, code::run)));
         var cancel = host.after(timeout, () -> {
             if (ended.complete(Optional.empty())) interrupt.run();
         });
@@ -175,6 +177,22 @@ final class JournalEffects implements TurnEffects {
         } finally {
             cancel.run();
         }
+    }
+
+    static void complete(CompletableFuture<ProcessCall> outcome, Callable<ProcessCall> code) {
+        try {
+            outcome.complete(code.call());
+        } catch (Exception | Error failure) {
+            outcome.completeExceptionally(failure);
+        }
+    }
+
+    /** Ends the span of an attempt with its outcome. */
+    static void end(Activity attempt, CompletableFuture<ProcessCall> ended) {
+        var unused = ended.whenComplete((outcome, failure) -> attempt.end(
+                failure != null
+                        ? Failures.cause(failure)
+                        : outcome.hasValue() ? null : new StepFailed("the attempt has failed")));
     }
 
     @Override

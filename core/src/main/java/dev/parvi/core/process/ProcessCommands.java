@@ -18,6 +18,7 @@ import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
 import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessRecord;
+import dev.parvi.protobuf.ProcessTask;
 import dev.parvi.protobuf.ProcessWait;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +31,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,9 @@ final class ProcessCommands {
 
         /** Its record. For a process that is awaited, this becomes the record of its end. */
         ProcessCall call = ProcessCall.getDefaultInstance();
+
+        /** Whether it starts a child for which the function waits later. */
+        boolean isTask;
 
         Asked(
                 EntityCommand command,
@@ -99,6 +104,52 @@ final class ProcessCommands {
         return asked.answer;
     }
 
+    /** Starts the child that the code asks for. Its future completes when the function joins it. */
+    <T> StartedTasks.Work<T> startChild(Supplier<? extends CompletableFuture<T>> run) {
+        var round = new ArrayList<Asked>();
+        group = round;
+        CompletableFuture<T> result;
+        try {
+            result = run.get();
+        } finally {
+            group = null;
+        }
+        if (round.size() != 1 || !round.get(0).awaitsEnd)
+            throw guard.misuse(
+                    "the code of startChild must only call run of one process, as in WireClient.of(process).run(id, request)");
+        var asked = round.get(0);
+        asked.isTask = true;
+        record(round);
+        if (Calls.isOpen(asked.call)) {
+            if (!journal.mayResume()) throw journal.endPart();
+            var failure = execute(round);
+            if (failure != null) throw guard.hold(failure);
+            journal.endIfFull();
+        }
+        var place = asked.call.getPlace();
+        return new StartedTasks.Work<>() {
+            @Override
+            public int place() {
+                return place;
+            }
+
+            @Override
+            public T result(boolean mayBeCancelled) {
+                awaitChildren(round);
+                if (!isAnswered(asked)) throw journal.endPart();
+                asked.answer.complete(outcomeOf(asked));
+                guard.requireRunning();
+                if (!result.isDone()) throw guard.misuse("the code of startChild must return the future of run");
+                return Failures.await(result);
+            }
+        };
+    }
+
+    private static boolean isAnswered(Asked asked) {
+        return asked.call.hasRejection()
+                || asked.call.hasValue() && asked.awaitsEnd == (asked.call.getKind() == Kind.PROCESS);
+    }
+
     /** After a restore, the function may fail elsewhere. Its compensations must then not get the names of its other commands. */
     private String partName() {
         return journal.part() > 0 && !scope.keys().name().isEmpty() ? "/compensation" : "";
@@ -133,10 +184,7 @@ final class ProcessCommands {
                 .toList();
         var failure = open.isEmpty() ? null : execute(open);
         if (failure == null) awaitChildren(round);
-        var answered = round.stream()
-                .filter(asked -> asked.call.hasRejection()
-                        || asked.call.hasValue() && asked.awaitsEnd == (asked.call.getKind() == Kind.PROCESS))
-                .toList();
+        var answered = round.stream().filter(ProcessCommands::isAnswered).toList();
         var outcomes = answered.stream().map(this::outcomeOf).iterator();
         if (failure == null && !open.isEmpty() && isJournaled) journal.endIfFull();
         var outer = visit;
@@ -158,6 +206,7 @@ final class ProcessCommands {
             var command = asked.command;
             var call = journal.call(Kind.COMMAND, Calls.nameOf(command.method().name(), command.entity()))
                     .setDigest(OutcomeRecords.digest(command.request()));
+            if (asked.isTask) call.setTask(ProcessTask.getDefaultInstance());
             var recorded = journal.repeat(call);
             asked.call = recorded == null ? call.build() : recorded;
             if (recorded == null) added.add(asked);
@@ -234,12 +283,24 @@ final class ProcessCommands {
                                     ? ""
                                     : ". This command has taken effect, and only --abandon ends its process"));
         var result = asked.awaitsEnd && call.hasValue() ? join(command) : ProcessCall.getDefaultInstance();
+        if (asked.isTask && Calls.hasOutcome(result))
+            keep(result.toBuilder()
+                    .setKind(Kind.PROCESS)
+                    .setName(command.entity())
+                    .build());
         var canErase = command.type().retention().isDeclared()
                 || command.type().deletion().isPresent();
         asked.call = journal.close(call.setErasable(
                 canErase && (call.hasRejection() || !call.getValue().isEmpty())));
-        if (Calls.hasOutcome(result))
+        if (Calls.hasOutcome(result) && !asked.isTask)
             asked.call = journal.add(Calls.endedBy(journal.call(Kind.PROCESS, command.entity()), result));
+    }
+
+    /** Lets the entity keep the result of a child until the function waits for it. */
+    private void keep(ProcessCall result) {
+        var sent = scope.effects().send(scope.start().own(".Notify", result), ProcessCall.getDefaultInstance());
+        awaitAll(List.of(sent));
+        sent.join();
     }
 
     /** Asks a child to report its end, because it may be removed before this process waits for it. Returns its result if it has one. */
@@ -368,7 +429,8 @@ final class ProcessCommands {
             if (isDone()) return;
             guard.enter();
             if (visit != null) sendGroup();
-            if (!isDone()) throw guard.misuse("the code of all(...) must not wait; use clients that return futures");
+            if (!isDone())
+                throw guard.misuse("the code of all(...) or startChild must not wait; use clients that return futures");
         }
     }
 }

@@ -46,8 +46,9 @@ record ProcessKeys(String entity, ProcessState state) {
 
     String ofStep(ProcessCall step) {
         if (!name().isEmpty() || !step.getDigest().isEmpty())
-            return hex(digest((step.getCompensates() && !name().isEmpty() ? "compensation/" : "step/")
-                    + hex(step.getDigest()) + useOf(step.getName()) + "/" + step.getName()));
+            return hex(digest(
+                    ((step.getCompensates() || step.getUndoes()) && !name().isEmpty() ? "compensation/" : "step/")
+                            + hex(step.getDigest()) + useOf(step.getName()) + "/" + step.getName()));
         var numbered = NUMBERED.matcher(step.getName());
         return entity + "/"
                 + (numbered.matches() ? numbered.group(2) + "/" + numbered.group(1) : "1/" + step.getName());

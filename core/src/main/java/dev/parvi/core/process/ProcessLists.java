@@ -100,9 +100,9 @@ final class ProcessLists {
 
     <T> T collect(
             ListQuery.Request list, Fold<T> fold, Function<String, ? extends CompletableFuture<? extends T>> visit) {
-        guard.guarded(() -> ProcessSteps.supported(fold.type));
+        guard.guarded(() -> StepResults.supported(fold.type));
         var call = fanOut(list, fold, visit);
-        return ProcessSteps.read(guard, call, call.getValue(), fold.type);
+        return StepResults.read(guard, call, call.getValue(), fold.type);
     }
 
     private <T> ProcessCall fanOut(
@@ -214,7 +214,7 @@ final class ProcessLists {
                     .setCollected(
                             fold == null
                                     ? ByteString.EMPTY
-                                    : ProcessSteps.encode(call.build(), fold.initial, fold.type));
+                                    : StepResults.encode(call.build(), fold.initial, fold.type));
         }
 
         ProcessCall run(ProcessCall open, List<String> ids) {
@@ -252,9 +252,9 @@ final class ProcessLists {
                     progress.setFirstRejection(
                             Calls.rejected(ProcessCall.newBuilder(), rejection).getRejection());
             if (fold == null) return;
-            var collected = ProcessSteps.read(guard, call.build(), progress.getCollected(), fold.type);
+            var collected = StepResults.read(guard, call.build(), progress.getCollected(), fold.type);
             for (var result : results) collected = fold.combine.apply(collected, result.join());
-            progress.setCollected(ProcessSteps.encode(call.build(), collected, fold.type));
+            progress.setCollected(StepResults.encode(call.build(), collected, fold.type));
         }
 
         private ProcessCall.Builder ended(ProcessCall.Builder call) {

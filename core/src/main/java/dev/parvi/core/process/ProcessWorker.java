@@ -17,18 +17,22 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;
+import dev.parvi.process.journal.Tasks;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessInterest;
+import dev.parvi.protobuf.ProcessJoin;
 import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessProgress;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessTurn;
 import dev.parvi.protobuf.ProcessWrite;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The consumer of a process type. It watches turns, sets the timers of waits, and passes results and cancellations between parents and children. */
@@ -50,6 +54,14 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     /** Returns whether a consumer has the name of the worker of this process type. */
     public static boolean isNameOf(String consumer, String type) {
         return consumer.equals(nameOf(type));
+    }
+
+    /** Returns the process of a type among the consumers of a release. */
+    public static Optional<DurableProcess<?, ?>> find(String type, Collection<EventConsumer<?>> consumers) {
+        for (var each : consumers)
+            if (each instanceof DurableProcess<?, ?> process
+                    && process.type().name().equals(type)) return Optional.of(process);
+        return Optional.empty();
     }
 
     public static String nameOf(String type) {
@@ -109,7 +121,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
                 var abandoned = event.getRecorded().getIntervention();
                 if (abandoned.hasPart() && abandoned.getPart() == 0) cancelChildren(own, context);
             }
-            case ADVANCED, SIGNALLED, JOINED, REPORTED, FORGOTTEN -> {}
+            case ADVANCED, ATTEMPTED, SIGNALLED, JOINED, REPORTED, FORGOTTEN -> {}
             default -> throw new IllegalStateException("a later release of Parvi has stored this event");
         }
     }
@@ -126,9 +138,13 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     private void onWaiting(EntityName own, DeliveryContext context) {
         var state = context.state(ProcessState.class);
         if (hasLeftChild(own, state, context)) return;
-        var turn = ProcessTurn.newBuilder().setNumber(state.getTurn()).build();
+        var turn = ProcessTurn.newBuilder()
+                .setNumber(state.getTurn())
+                .setHasTasks(state.getWait().getHasTasks())
+                .build();
         var unused = context.at(state.getWait().getUntil(), TIMER).ask(command(own, ".Wake", turn, context));
         joinChild(own, state, context);
+        joinTasks(own, state, context);
     }
 
     private static void forgetAt(Timestamp time, String timer, EntityName own, DeliveryContext context) {
@@ -193,18 +209,36 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     private static void joinChild(EntityName own, ProcessState state, DeliveryContext context) {
         var awaited = state.getWait().getCall();
         if (awaited.getKind() != ProcessCall.Kind.PROCESS) return;
-        var child = EntityName.parse(awaited.getName());
-        var joined = ProcessJoined.newBuilder()
-                .setParent(own.text())
-                .setCancels(state.getCancelRequested() && !awaited.getCompensates());
+        var cancels = state.getCancelRequested() && !awaited.getCompensates();
+        if (join(own, awaited.getName(), cancels, context) && hostOf(context).writesJournal())
+            breakCircle(own, awaited, context);
+    }
+
+    /** Children that are tasks were joined at their start, so they are asked only to cancel them, and once a day. */
+    private void joinTasks(EntityName own, ProcessState state, DeliveryContext context) {
+        var cancels = state.getWait().getCall().getJoin().getMode() == ProcessJoin.Mode.STOP;
+        var children = cancels || state.getWait().getRenewed() ? Tasks.awaitedChildren(state) : List.<String>of();
+        if (children.isEmpty()) return;
+        var now = (ProcessProgress)
+                hostOf(context).await(TurnWatch.progressOf(type(), context)).reply();
+        for (var child : children)
+            if (now.getTurn() == state.getTurn()) join(own, child, cancels, context);
+            else if (cancels) cancel(child, own, context);
+    }
+
+    /** Returns whether the child still runs. */
+    private static boolean join(EntityName own, String name, boolean cancels, DeliveryContext context) {
+        context.onProgress();
+        var child = EntityName.parse(name);
+        var joined = ProcessJoined.newBuilder().setParent(own.text()).setCancels(cancels);
         var outcome = Failures.await(context.ask(command(child, ".Join", joined.build(), context)));
         // A process that is gone has sent its result, which is on its way, unless an operator has forced its purge.
-        if (outcome instanceof Rejection && !joined.getCancels()) return;
+        if (outcome instanceof Rejection && !cancels) return false;
         var result = outcome instanceof Rejection gone
                 ? Calls.rejected(ProcessCall.newBuilder(), gone).build()
                 : (ProcessCall) Calls.require(outcome);
         if (Calls.hasOutcome(result)) notify(own, child, result, context);
-        else if (hostOf(context).writesJournal()) breakCircle(own, awaited, context);
+        return !Calls.hasOutcome(result);
     }
 
     /** Holds a process that waits for itself, or ends that wait if it is cancelled. The answers change, so the delivery does not record them. */

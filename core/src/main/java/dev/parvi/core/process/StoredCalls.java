@@ -10,9 +10,11 @@ import dev.parvi.entity.ResultValues;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;
+import dev.parvi.process.journal.Tasks;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessIntervention;
+import dev.parvi.protobuf.ProcessJoin;
 import dev.parvi.protobuf.ProcessLine;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.StepResult;
@@ -130,8 +132,14 @@ public final class StoredCalls {
                                 case ABANDONED -> "abandoned: " + each.getSubject();
                                 default -> "forced: code that differs from the journal";
                             }));
-            if (place < state.getCallsCount())
-                lines.add(line(state.getCalls(place).getTimeMillis(), describe(state.getCalls(place))));
+            if (place == state.getCallsCount()) break;
+            var call = state.getCalls(place);
+            var winner = call.getJoin().hasWinner()
+                    ? ": first was "
+                            + Calls.describe(state.getCalls(call.getJoin().getWinner()))
+                    : "";
+            if (!call.hasJoin() || call.getJoin().getMode() == ProcessJoin.Mode.FIRST)
+                lines.add(line(call.getTimeMillis(), describe(call) + winner));
         }
         // A call has the time of its turn, which an operator may have continued much later.
         for (var n = 1; n < lines.size(); n++)
@@ -162,7 +170,12 @@ public final class StoredCalls {
     private static String outcomeOf(ProcessCall call) {
         if (!call.getSignal().isEmpty()) return ": " + call.getSignal();
         if (call.getCancelled()) return ": cancelled";
-        if (Calls.isOpen(call)) return ": no result yet";
+        if (call.getJoin().hasWinner()) return "";
+        if (Calls.isOpen(call))
+            return ": "
+                    + (Tasks.isPendingStep(call)
+                            ? Tasks.describeOpen(call)
+                            : "no result yet" + Tasks.describeProgress(call));
         if (!call.hasRejection())
             return call.hasValue() || call.getKind() == ProcessCall.Kind.SLEEP ? "" : ": none in time";
         return call.getKind() == ProcessCall.Kind.STEP && !call.getRejects()

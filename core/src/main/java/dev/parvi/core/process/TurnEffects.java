@@ -8,8 +8,8 @@ import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessWrite;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** What a turn does outside of its function. The methods block, unless they return a future. */
 interface TurnEffects {
@@ -25,8 +25,20 @@ interface TurnEffects {
 
     ListQuery.Page list(ListQuery.Request request, ListPages pages);
 
-    /** Runs one attempt of a step on another thread. Returns its outcome, or nothing after the time limit. */
-    Optional<ProcessCall> attempt(ProcessCall step, Duration timeout, Callable<ProcessCall> code);
+    /**
+     * Runs one attempt of a step on another thread. Returns its outcome, or nothing after the time limit.
+     *
+     * @param turn a later result is reported when the turn is over, because its step is a task by then
+     */
+    Optional<ProcessCall> attempt(ProcessCall step, Duration timeout, StepCode code, CompletableFuture<Void> turn);
+
+    /** Takes the code of a step whose task is not closed. */
+    default void onTask(int place, Supplier<StepCode> code) {}
+
+    /** Returns whether the replay has what it is for, and need not run further compensations. */
+    default boolean endsWithPart() {
+        return false;
+    }
 
     /** Asks the entity, because a turn that is held never ends, and no later one would see the cancellation. */
     boolean isCancelRequested();

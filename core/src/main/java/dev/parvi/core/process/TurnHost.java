@@ -3,7 +3,9 @@ package dev.parvi.core.process;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.process.DurableProcess;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Everything around the turns of processes. */
@@ -13,12 +15,17 @@ public interface TurnHost extends WorkerHost {
 
     Tick tick();
 
-    /** Runs a quick task after a pause, on any thread. The result cancels it. */
+    /** Runs a quick task after a pause, as {@link dev.parvi.core.limits.LimitsHost#after} does and in turn with its tasks. */
     Runnable after(Duration pause, Runnable task);
 
     /** Blocks code that {@link #run} has started. The thread is released through the host, which decides when such code runs. */
     default <T> T await(CompletableFuture<T> work) {
         return Failures.await(work.whenCompleteAsync((result, failure) -> {}, this::run));
+    }
+
+    /** Returns the code of a process type, if this host runs its tasks. */
+    default Optional<DurableProcess<?, ?>> process(String type) {
+        return Optional.empty();
     }
 
     /** Returns after how many calls a turn ends. Tests have fewer, and so replay more often. */

@@ -43,6 +43,8 @@ public final class TurnRunner {
     private final TurnEffects effects;
     private final FunctionGuard guard;
     private final CallJournal journal;
+    private final Scope scope;
+    private final FunctionContext context;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final ProcessEnded.Builder end = ProcessEnded.newBuilder();
 
@@ -83,6 +85,8 @@ public final class TurnRunner {
         this.effects = effects;
         this.guard = new FunctionGuard(start.host());
         this.journal = new CallJournal(start, guard, effects);
+        this.scope = new Scope(start, guard, journal, effects, new ProcessKeys(start.entity(), state), done);
+        this.context = new FunctionContext(scope);
     }
 
     /** Runs a turn on a thread of the host. Completes when it is stored or another runner has it. Fails if the process is held. */
@@ -105,6 +109,12 @@ public final class TurnRunner {
     static CompletableFuture<Void> run(Start start, Activity activity, TurnEffects effects) {
         var turn = new TurnRunner(start, effects);
         start.host().run(() -> activity.run(() -> turn.runFrom(turn::function)));
+        return turn.done;
+    }
+
+    static CompletableFuture<Void> runHere(Start start, TurnEffects effects) {
+        var turn = new TurnRunner(start, effects);
+        turn.runFrom(turn::function);
         return turn.done;
     }
 
@@ -134,13 +144,11 @@ public final class TurnRunner {
                 .setValue(state.getRequest())
                 .setShape(state.getRequestShape());
         var request = journal.read(Calls.run(start.process().type()).request(), stored.build());
-        var result = DurableProcess.runFunction(
-                start.process(),
-                request,
-                new FunctionContext(new Scope(start, guard, journal, effects, new ProcessKeys(start.entity(), state))));
+        var result = DurableProcess.runFunction(start.process(), request, context);
         guard.requireRunning();
         guard.enter();
         Objects.requireNonNull(result, "the function of the process has returned null");
+        context.finishTasks();
         if (journal.mustNotComplete()) throw journal.endPart();
         journal.requireMet("");
         if (result.getSerializedSize() > CallJournal.VALUE_BYTES_MAX)
@@ -152,7 +160,13 @@ public final class TurnRunner {
     }
 
     /** What the calls of one turn share. */
-    record Scope(Start start, FunctionGuard guard, CallJournal journal, TurnEffects effects, ProcessKeys keys) {}
+    record Scope(
+            Start start,
+            FunctionGuard guard,
+            CallJournal journal,
+            TurnEffects effects,
+            ProcessKeys keys,
+            CompletableFuture<Void> done) {}
 
     /** Takes the end of a part. Returns the next one, or null if the turn is over. */
     private @Nullable Part after(@Nullable Throwable thrown) {
@@ -187,13 +201,28 @@ public final class TurnRunner {
     /** @param isOwn whether the code has ended by itself */
     private @Nullable Part next(@Nullable Throwable failure, boolean isOwn) {
         journal.endUnordered();
+        if (effects.endsWithPart()) {
+            if (failure != null) throw guard.hold(failure);
+            return null;
+        }
         if (journal.isAbandoned()) journal.excusePart();
         if (journal.part() > 0) {
             if (failure != null && !journal.isAbandoned()) throw guard.hold(isOwn ? ofCompensation(failure) : failure);
         } else if (failure != null || !isOwn) endFunction(failure, isOwn);
         if (end.getStatus() != Status.COMPLETED) {
+            // A compensation must not overtake the task that it takes back.
+            var stop = new TaskWaits(scope).stopping(call -> call.getPart() <= journal.part());
+            if (stop.isPresent() && !effects.isRehearsal()) {
+                journal.write(ProcessWrite.newBuilder().setWait(stop.get()));
+                return null;
+            }
             var compensation = journal.nextPart();
-            if (compensation != null) return compensation::run;
+            if (compensation != null)
+                return () -> {
+                    compensation.run();
+                    guard.requireRunning();
+                    context.finishTasks();
+                };
             if (!journal.isAbandoned()) journal.requireMet("");
         }
         journal.write(ProcessWrite.newBuilder().setEnd(end));

@@ -21,6 +21,7 @@ import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessState;
+import dev.parvi.protobuf.schema.ProcessService;
 import dev.parvi.protobuf.schema.StoredData;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,6 +89,7 @@ final class ProcessScan {
         if (state.getRuns() > 0) kept.add(new Kept(REQUESTS, type, RUN, state.getFirstRequest()));
         if (state.getResult().hasValue())
             kept.add(new Kept(REPLIES, type, RUN, state.getResult().getValue()));
+        if (state.hasCustomStatus()) kept.add(new Kept(REPLIES, type, ProcessService.STATUS, state.getCustomStatus()));
         if (!state.hasEndedAt())
             Stream.concat(state.getCallsList().stream(), state.getSignalsList().stream())
                     .filter(ProcessCall::hasValue)
@@ -97,7 +99,7 @@ final class ProcessScan {
 
     private Optional<Kept> keptIn(String type, ProcessCall call) {
         return switch (call.getKind()) {
-            case SIGNAL -> Optional.of(new Kept(REQUESTS, type, Calls.signalOf(call), call.getValue()));
+            case SIGNAL, TASKS -> Optional.of(new Kept(REQUESTS, type, Calls.signalOf(call), call.getValue()));
             case PROCESS ->
                 Optional.of(new Kept(REPLIES, EntityName.parse(call.getName()).type(), RUN, call.getValue()));
             case COMMAND -> {

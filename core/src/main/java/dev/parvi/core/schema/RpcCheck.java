@@ -15,6 +15,7 @@ import dev.parvi.protobuf.EventSchema;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.RpcCatalog;
 import dev.parvi.protobuf.schema.EventSchemas;
+import dev.parvi.protobuf.schema.ProcessService;
 import dev.parvi.protobuf.schema.SchemaChange;
 import dev.parvi.protobuf.schema.SchemaComparison;
 import dev.parvi.protobuf.schema.StoredData;
@@ -242,9 +243,11 @@ public final class RpcCheck {
                     data, stored.getOrDefault(declared.getEntityType(), EventSchema.getDefaultInstance()), declared);
         }
 
-        /** The only query of a process replies with a message of Parvi. */
+        /** The only query of a process replies with a message of Parvi, and with its status. */
         private Stream<EventSchema> withQueries(EntityType<?, ?> type) {
-            return data == REQUESTS || type.isProcess()
+            return data == REQUESTS
+                            || type.isProcess()
+                                    && ProcessService.statusOf(type.service()).isEmpty()
                     ? Stream.of(declared(type))
                     : Stream.of(declared(type), EventSchemas.ofQueries(type.name(), type.service()));
         }

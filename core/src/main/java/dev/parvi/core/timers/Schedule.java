@@ -35,6 +35,11 @@ public interface Schedule {
      */
     CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max);
 
+    /** Like {@link #page}, but never writes, and may omit overdue timers instead of searching among those that were removed. */
+    default CompletableFuture<List<Timer>> peek(String owner, @Nullable Timer after, int max) {
+        return page(owner, after, max);
+    }
+
     /** Removes timers whose commands have an outcome, except those that were set again by a later revision. */
     CompletableFuture<Void> remove(String owner, List<Timer> done);
 

@@ -296,7 +296,7 @@ final class DueTimers {
                     return false;
                 }
                 var lane = lanes.of(timer.entity());
-                if (lane != null && lane.attempts() > 0) return postpone(HELD_MIN, HELD_MAX, now);
+                if (lane != null && lane.isDelayed()) return postpone(HELD_MIN, HELD_MAX, now);
                 if (required < 0 && mayStart) reading = host.watch(readHead());
                 return required >= 0 && lane == null && makesRoom(now);
             } catch (InvalidProtocolBufferException | RuntimeException failure) {

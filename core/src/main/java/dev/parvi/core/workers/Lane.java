@@ -3,6 +3,7 @@ package dev.parvi.core.workers;
 import dev.parvi.core.delivery.Delivery;
 import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.limits.Ticket;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Positions;
@@ -45,6 +46,7 @@ final class Lane {
     private boolean isHastened;
     private boolean isForced;
     private boolean asksAgain;
+    private @Nullable Ticket ticket;
 
     /** What a lane waits for. */
     sealed interface State {}
@@ -57,6 +59,9 @@ final class Lane {
 
     /** For the consumer. */
     record Delivering(Delivery delivery) implements State {}
+
+    /** For the permit of a step, or for the end of its pause. */
+    record Waiting() implements State {}
 
     /** For the next attempt at this time, or for an operator if it is 0. */
     record Failed(long retryMillis) implements State {}
@@ -105,6 +110,25 @@ final class Lane {
         if (other instanceof Ready) isHastened = false;
     }
 
+    void await(@Nullable Ticket queued) {
+        ticket = queued;
+        state = new Waiting();
+        events.clear();
+    }
+
+    /** Returns the ticket of the step that has waited, or null. The caller must close it. */
+    @Nullable
+    Ticket takeTicket() {
+        var taken = ticket;
+        ticket = null;
+        return taken;
+    }
+
+    /** Returns whether the next event may remain undelivered for long. */
+    boolean isDelayed() {
+        return attempts > 0 || state instanceof Waiting;
+    }
+
     /** Lets the next attempt follow a failure without a pause. */
     void hasten() {
         isHastened = true;
@@ -112,6 +136,7 @@ final class Lane {
 
     /** Returns whether it is time for the next attempt. One that a wrong clock has planned is made now. */
     boolean isDue(Tick now) {
+
         if (isHastened && state instanceof Failed) return true;
         if (!(state instanceof Failed failed) || failed.retryMillis == 0) return false;
         return failed.retryMillis <= now.millis() || failed.retryMillis > now.millis() + PAUSE_MAX.toMillis();

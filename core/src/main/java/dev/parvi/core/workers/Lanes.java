@@ -3,8 +3,11 @@ package dev.parvi.core.workers;
 import dev.parvi.core.delivery.CommandSender;
 import dev.parvi.core.delivery.Delivery;
 import dev.parvi.core.delivery.PastStates;
+import dev.parvi.core.delivery.StepWaits;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.limits.LimitRules;
+import dev.parvi.core.limits.Ticket;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.process.ProcessWorker;
@@ -26,8 +29,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +49,17 @@ final class Lanes {
     private final WorkerHost host;
     private final EventConsumer<?> consumer;
     private final Consumer<List<Schedule.Change>> onTimers;
+    private final Consumer<Logs.Entry> onDelivery;
     private final IntSupplier deliveriesMax;
     private final PastStates states;
     private final boolean isOfProcess;
     private final Map<String, Lane> all = new LinkedHashMap<>();
     private final Queue<Lane> ready = new ArrayDeque<>();
     private final Queue<Lane> retried = new ArrayDeque<>();
+
+    /** Other threads add the lanes whose steps have got a permit. */
+    private final Queue<Lane> permitted = new ConcurrentLinkedQueue<>();
+
     private final List<Lane> active = new ArrayList<>();
 
     /** The pages that the position has not passed yet, oldest first. It omits their lanes, because the feed has their events after its cursor. */
@@ -79,7 +89,9 @@ final class Lanes {
             ConsumerPosition position,
             Map<String, Delivery> outdated,
             Consumer<List<Schedule.Change>> onTimers,
+            Consumer<Logs.Entry> onDelivery,
             Tick now) {
+        this.onDelivery = onDelivery;
         this.host = host;
         this.consumer = consumer;
         this.isOfProcess =
@@ -206,6 +218,7 @@ final class Lanes {
             free--;
             if (lane.attempts() > 0) freeForRetries--;
         }
+        free -= start(permitted, free, now);
         free -= start(retried, Math.min(free, freeForRetries), now);
         start(ready, free, now);
     }
@@ -234,6 +247,8 @@ final class Lanes {
             lane.enter(new Lane.Reading(lane.last(), host.watch(history)));
         } else {
             var sender = new CommandSender(host, consumer, event, states, earlierRejections);
+            sender.permit(lane.takeTicket());
+            onDelivery.accept(event);
             if (lane.asksAgain()) sender.askAgain();
             lane.enter(new Lane.Delivering(new Delivery(host, sender, lane.isForced(), now)));
         }
@@ -268,11 +283,13 @@ final class Lanes {
 
     private void end(Lane lane, @Nullable Throwable failure, Tick now) {
         active.remove(lane);
+        Optional.ofNullable(lane.takeTicket()).ifPresent(Ticket::close);
         ahead.settle(lane.entity());
         hasChanged = true;
         var page = pageOf.get(lane);
         if (page != null && (failure != null || lane.isEmpty())) page.busy.remove(lane);
-        if (failure != null) {
+        if (failure instanceof StepWaits waits) await(lane, waits);
+        else if (failure != null) {
             var event = lane.first();
             var shown = event == null ? lane.next() : event.shownRevision();
             lane.onFailed(failure, now);
@@ -286,6 +303,18 @@ final class Lanes {
             lane.enter(new Lane.Ready());
             ready.add(lane);
         }
+    }
+
+    private void await(Lane lane, StepWaits waits) {
+        Runnable resume = () -> {
+            permitted.add(lane);
+            host.wake();
+        };
+        lane.await(waits.limit()
+                .map(limit -> host.limits().enqueue(LimitRules.useOf(limit), granted -> resume.run()))
+                .orElse(null));
+        if (waits.limit().isEmpty()) host.limits().host().after(host.withJitter(waits.pause()), resume);
+        host.observer().onWaiting(lane.entity());
     }
 
     /** Returns the number of entities that wait because an event has failed. */
@@ -366,6 +395,7 @@ final class Lanes {
 
     /** Gives up all lanes. The deliveries that are running become outdated. */
     void abandon() {
+        for (var lane : all.values()) Optional.ofNullable(lane.takeTicket()).ifPresent(Ticket::close);
         for (var lane : active)
             if (lane.state() instanceof Lane.Delivering running) {
                 outdated.put(lane.entity(), running.delivery());

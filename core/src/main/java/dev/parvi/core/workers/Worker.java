@@ -11,6 +11,7 @@ import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.process.ProcessWorker;
+import dev.parvi.core.process.WorkerTasks;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.Failures;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -69,6 +71,7 @@ public final class Worker implements WorkerLoop {
     private final int number;
     private final WorkerHost host;
     private final Map<String, Delivery> outdated = new LinkedHashMap<>();
+    private final Optional<WorkerTasks> tasks;
     private Phase phase = new Pause(0, this::load);
     private @Nullable Run run;
     private boolean isStopping;
@@ -79,6 +82,7 @@ public final class Worker implements WorkerLoop {
         this.consumer = ProcessWorker.of(consumer);
         this.number = number;
         this.host = host;
+        this.tasks = WorkerTasks.of(consumer, host);
     }
 
     /** What the cycle waits for, and what it does next. */
@@ -164,8 +168,19 @@ public final class Worker implements WorkerLoop {
     }
 
     @Override
+    public void hintTasks(String process, long revision) {
+        tasks.ifPresent(own -> own.onChanged(process, revision));
+    }
+
+    @Override
+    public boolean hasTasks() {
+        return tasks.filter(WorkerTasks::isBusy).isPresent();
+    }
+
+    @Override
     public void stop() {
         isStopping = true;
+        tasks.ifPresent(WorkerTasks::stop);
     }
 
     @Override
@@ -196,6 +211,7 @@ public final class Worker implements WorkerLoop {
     private void onLoaded(WorkerStart start, Tick now) {
         var stopped = start.position().getStopped();
         host.observer().onStopped(!stopped.isEmpty());
+        if (!stopped.isEmpty()) tasks.ifPresent(WorkerTasks::suspend);
         if (start.isDivided()) {
             host.run(start.session()::close);
             stop();
@@ -260,7 +276,15 @@ public final class Worker implements WorkerLoop {
             storedAt = now.uptime();
             checkedAt = now.uptime();
             lanes = new Lanes(
-                    host, session.consumer(), Worker.this::deliveriesMax, stored, outdated, this::onTimers, now);
+                    host,
+                    session.consumer(),
+                    Worker.this::deliveriesMax,
+                    stored,
+                    outdated,
+                    this::onTimers,
+                    event -> tasks.ifPresent(own -> own.onEvent(event)),
+                    now);
+            tasks.ifPresent(own -> own.resume(log.name(), !stored.getLacksTasks()));
             polling = new Polling(host.store().isFeedPrompt(), now);
             early = new EarlyReads(host, type, lanes);
             timers = new DueTimers(host, consumer.name(), log, lanes, now);
@@ -402,6 +426,7 @@ public final class Worker implements WorkerLoop {
         private ConsumerPosition.Builder position(List<HeldEntity> held) {
             return ConsumerPosition.newBuilder()
                     .setCursor(passed)
+                    .setLacksTasks(tasks.filter(WorkerTasks::isComplete).isPresent())
                     .addAllRefused(lanes.earlierRejections())
                     .putAllAhead(lanes.ahead().toStored())
                     .addAllHeld(Positions.shortened(held));

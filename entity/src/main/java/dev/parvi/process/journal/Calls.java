@@ -84,7 +84,7 @@ public final class Calls {
     public static ProcessCall.Builder endedBy(ProcessCall.Builder wait, ProcessCall arrived) {
         if (arrived.hasRejection()) wait.setRejection(arrived.getRejection());
         else wait.setValue(arrived.getValue()).setShape(arrived.getShape());
-        if (wait.getKind() == ProcessCall.Kind.SIGNAL && !wait.getName().equals(arrived.getName()))
+        if (arrived.getKind() == ProcessCall.Kind.SIGNAL && !wait.getName().equals(arrived.getName()))
             wait.setSignal(arrived.getName());
         return wait.setErasable(wait.getKind() == ProcessCall.Kind.PROCESS
                 && (arrived.hasRejection() || !arrived.getValue().isEmpty()));
@@ -103,13 +103,21 @@ public final class Calls {
         return !hasOutcome(call) && !call.getCancelled() && !isTimed(call);
     }
 
+    /** Returns the call as one that needs a further attempt. */
+    public static ProcessCall.Builder reopened(ProcessCall call) {
+        var open = call.toBuilder().clearOutcome().clearRejects();
+        if (call.hasTask())
+            open.getTaskBuilder().clearClosed().clearStops().clearFault().clearDueMillis();
+        return open;
+    }
+
     /** Returns the rpc of a signal, or of the signal that has ended a wait. */
     public static String signalOf(ProcessCall call) {
         return call.getSignal().isEmpty() ? call.getName() : call.getSignal();
     }
 
     public static boolean isTimed(ProcessCall call) {
-        return call.getKind() == ProcessCall.Kind.SLEEP || call.getKind() == ProcessCall.Kind.SIGNAL;
+        return call.getKind() == ProcessCall.Kind.SLEEP || call.getKind() == ProcessCall.Kind.SIGNAL || call.hasJoin();
     }
 
     /** Returns what remains of a call after the end of its process: what was done and when, but no data. */
@@ -122,6 +130,8 @@ public final class Calls {
                 .clearChosenKey()
                 .clearStepKey()
                 .clearCaptured()
+                .clearTask()
+                .clearProgress()
                 .clearFanOut();
         if (call.hasValue()) rest.setValue(ByteString.EMPTY);
         if (call.hasRejection())
@@ -151,7 +161,7 @@ public final class Calls {
             case PROCESS -> "the process " + call.getName();
             case FAN_OUT -> "a fan-out to " + call.getName();
             case MARKER -> "the marker \"" + call.getName() + "\"";
-            case KIND_UNSPECIFIED, UNRECOGNIZED -> call.getName();
+            case TASKS, KIND_UNSPECIFIED, UNRECOGNIZED -> call.getName();
         };
     }
 

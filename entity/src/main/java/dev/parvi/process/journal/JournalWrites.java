@@ -67,6 +67,13 @@ public final class JournalWrites {
                 Code.ALREADY_EXISTS, "a process with this id was started with another request, or by another caller");
     }
 
+    /** Starts the process with the request for {@code Run} in a signal, and stores the signal with it. */
+    public List<ProcessEvent> startWith(Message request, ProcessCall signal, CommandContext context) {
+        var started = start(request, context).get(0);
+        var running = new ProcessWaits(ProcessEvents.apply(state, started), waits.now(), waits.isJournaled());
+        return List.of(started, running.signal(signal).get(0));
+    }
+
     /** Other systems get keys that follow from it, so it must never change. */
     private ByteString nameOf(Message request, CommandContext context) {
         return OutcomeRecords.digest(EventCause.newBuilder()
@@ -83,20 +90,32 @@ public final class JournalWrites {
                 || state.getTurn() != write.getTurn()
                 || state.getRecords() != write.getRecords())
             throw Rejection.of(Code.FAILED_PRECONDITION, "the journal has changed");
-        var record = write.getRecord();
+        var record = withStoredTasks(write.getRecord());
         var events = new ArrayList<ProcessEvent>();
-        if (write.hasEnd() ? record.hasIntervention() : record.getSerializedSize() > 0 || state.hasHold())
+        if (!write.hasEnd() && (record.getSerializedSize() > 0 || state.hasHold())) events.add(recorded(record));
+        if (write.hasEnd() && (record.hasIntervention() || record.hasCustomStatus()))
             events.add(recorded(
-                    write.hasEnd()
-                            ? ProcessRecord.newBuilder()
-                                    .setIntervention(record.getIntervention())
-                                    .build()
-                            : record));
+                    record.toBuilder().clearCalls().clearVisits().clearFailure().build()));
         if (write.hasNextTurn()) events.add(waits.nextTurn());
         if (write.hasRun()) events.add(restarted(write.getRun()));
         if (write.hasWait()) events.add(waits.begin(write.getWait()));
         if (write.hasEnd()) events.add(ended(write.getEnd().toBuilder().addAllCalls(record.getCallsList())));
         return events;
+    }
+
+    /** The runner of a turn may have an earlier copy of a task. It can only change how a replay meets the call. */
+    private ProcessRecord withStoredTasks(ProcessRecord record) {
+        var merged = record.toBuilder();
+        for (var n = 0; n < record.getCallsCount(); n++) {
+            var call = record.getCalls(n);
+            if (call.getPlace() < state.getCallsCount() && Tasks.isPendingStep(state.getCalls(call.getPlace())))
+                merged.setCalls(
+                        n,
+                        state.getCalls(call.getPlace()).toBuilder()
+                                .setOptional(call.getOptional())
+                                .setCompensations(call.getCompensations()));
+        }
+        return merged.build();
     }
 
     /** Stores a whole turn in the earlier form. Two deliveries of a turn have other keys if an operator has forced one. */
@@ -139,22 +158,27 @@ public final class JournalWrites {
         var keep = type.retention().expireAfter();
         return (keep == null || keep.compareTo(FORGOTTEN_AFTER) > 0)
                 && Stream.concat(state.getCallsList().stream(), state.getVisitsList().stream())
-                        .anyMatch(ProcessCall::getErasable);
+                        .anyMatch(call -> call.getErasable() || call.getAwaitsEnd() && call.hasTask());
     }
 
     /** Opens the failed calls of a compensation again. A command gets a new number, because its rejection is final for its key. */
     public List<ProcessEvent> retry() {
         var hold = state.getHold();
-        if (hold.getFailedCount() == 0 && hold.getFinalMessage().isEmpty()) return List.of();
+        var faulty = state.getCallsList().stream()
+                .filter(call -> state.hasHold()
+                        && Tasks.hasFault(state, call, waits.now().toEpochMilli()))
+                .toList();
+        if (faulty.isEmpty()
+                && hold.getFailedCount() == 0
+                && hold.getFinalMessage().isEmpty()) return List.of();
         var record = ProcessRecord.newBuilder()
                 .setIntervention(intervention(ProcessIntervention.Kind.RETRIED, hold.getSubject()));
         for (int place : hold.getFailedList())
-            record.addCalls(state.getCalls(place).toBuilder()
+            record.addCalls(Calls.reopened(state.getCalls(place))
                     .setPlace(place)
-                    .clearOutcome()
-                    .clearRejects()
                     .clearAttempts()
                     .clearNumber());
+        faulty.forEach(call -> record.addCalls(Calls.reopened(call)));
         return List.of(recorded(record.build()));
     }
 

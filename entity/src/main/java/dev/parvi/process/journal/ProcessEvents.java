@@ -6,10 +6,12 @@ import dev.parvi.protobuf.ProcessEnded;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessIntervention;
+import dev.parvi.protobuf.ProcessJoin;
 import dev.parvi.protobuf.ProcessRecord;
 import dev.parvi.protobuf.ProcessStarted;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessTurn;
+import dev.parvi.protobuf.ProcessWait;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -41,7 +43,8 @@ public final class ProcessEvents {
                     restart(state, event.getContinued().getRun());
             }
             case ADVANCED -> advance(state, event.getAdvanced());
-            case WAITING -> state.setWait(event.getWaiting()).setHasWaited(true).clearAttempt();
+            case WAITING -> await(state, event.getWaiting());
+            case ATTEMPTED -> put(state, event.getAttempted());
             case RESUMED -> resume(state, event.getResumed());
             case SIGNALLED -> state.addSignals(event.getSignalled());
             case CANCEL_REQUESTED -> {
@@ -119,6 +122,7 @@ public final class ProcessEvents {
 
     /** Returns false for the events of a turn that goes well, which the worker may read a moment later. */
     public static boolean isUrgentForWorker(ProcessEvent event) {
+        if (event.hasAttempted()) return false;
         if (event.hasRecorded())
             return event.getRecorded().hasHold() || event.getRecorded().hasIntervention();
         return !event.hasEnded() || event.getEnded().getParentsCount() > 0;
@@ -139,6 +143,7 @@ public final class ProcessEvents {
         }
         if (record.hasFailure()) state.setFailure(record.getFailure()).clearProgress();
         if (record.hasHold()) state.setHold(record.getHold());
+        if (record.hasCustomStatus()) state.setCustomStatus(record.getCustomStatus());
         if (record.hasAttempt()) state.setAttempt(record.getAttempt());
         if (record.hasIntervention()) state.addInterventions(record.getIntervention());
         if (record.getIntervention().getKind() == ProcessIntervention.Kind.FORCED) state.setWasForced(true);
@@ -160,10 +165,34 @@ public final class ProcessEvents {
                 .clearProgress();
     }
 
+    private static void await(ProcessState.Builder state, ProcessWait wait) {
+        state.setWait(wait).setHasWaited(true).clearAttempt();
+        if (wait.getCall().getJoin().getMode() == ProcessJoin.Mode.STOP)
+            for (int place : wait.getCall().getJoin().getMembersList())
+                state.getCallsBuilder(place).getTaskBuilder().setStops(true);
+    }
+
+    /** Makes the outcomes of the tasks that have ended a wait final. */
+    private static void close(ProcessState.Builder state, ProcessJoin join) {
+        for (int place : join.getMembersList()) {
+            var call = state.getCalls(place);
+            if (!call.hasTask()
+                    || join.getMode() == ProcessJoin.Mode.FIRST && !(join.hasWinner() && join.getWinner() == place))
+                continue;
+            state.setCalls(
+                    place,
+                    call.toBuilder()
+                            .setCancelled(!Calls.hasOutcome(call))
+                            .setTask(call.getTask().toBuilder().setClosed(true).clearClaim()));
+        }
+    }
+
     private static void resume(ProcessState.Builder state, ProcessCall call) {
         state.clearWait().clearHold().clearAttempt().setTurn(state.getTurn() + 1);
         if (call.getKind() == ProcessCall.Kind.STEP) put(state, call);
-        else if (call.getKind() != ProcessCall.Kind.KIND_UNSPECIFIED) state.addCalls(call);
+        else if (call.getKind() != ProcessCall.Kind.KIND_UNSPECIFIED
+                && !call.getJoin().getUnrecorded()) state.addCalls(call);
+        close(state, call.getJoin());
         IntStream.range(0, state.getSignalsCount())
                 .filter(place -> Calls.hasOutcome(call) && ProcessWaits.answers(state.getSignals(place), call))
                 .findFirst()

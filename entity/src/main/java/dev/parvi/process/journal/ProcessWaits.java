@@ -8,6 +8,7 @@ import dev.parvi.protobuf.ProcessCancelRequested;
 import dev.parvi.protobuf.ProcessContinued;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessInfo;
+import dev.parvi.protobuf.ProcessJoin;
 import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessTurn;
@@ -28,7 +29,7 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
     private static final int SIGNALS_MAX = 1_000;
     private static final int SIGNAL_BYTES_MAX = 512 << 10;
 
-    /** A process that waits for another asks it again this often. Its timer also keeps it from expiring. */
+    /** A process that waits for another or for tasks asks for them again this often. Its timer also keeps it from expiring. */
     private static final Duration JOINED_EVERY = Duration.ofDays(1);
 
     /** Returns the event that begins a wait, or that ends it at once. */
@@ -45,7 +46,7 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
                                 .plusNanos(wait.getDuration().getNanos());
                     case END_NOT_SET -> now.plus(JOINED_EVERY);
                 };
-        return until.isAfter(now)
+        return until.isAfter(now) || call.hasJoin()
                 ? event().setWaiting(wait.toBuilder().setUntil(Calls.timestamp(until)))
                         .build()
                 : timedOut(call);
@@ -57,9 +58,18 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
             return List.of(event().setDue(turn).build());
         var call = state.getWait().getCall();
         return List.of(
-                call.getKind() == Kind.PROCESS
-                        ? begin(state.getWait().toBuilder().clearEnd().build())
+                isRenewed(call)
+                        ? begin(state.getWait().toBuilder()
+                                .clearEnd()
+                                .setRenewed(call.hasJoin())
+                                .build())
                         : timedOut(call));
+    }
+
+    /** Returns whether the time of a wait is only that of its next timer. */
+    public static boolean isRenewed(ProcessCall wait) {
+        return wait.getKind() == Kind.PROCESS
+                || wait.hasJoin() && !wait.getJoin().getTimed();
     }
 
     public List<ProcessEvent> signal(ProcessCall signal) {
@@ -113,10 +123,16 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
     }
 
     private static boolean isCancellable(ProcessWait wait) {
-        return !wait.getCall().getCompensates() && wait.getCall().getKind() != Kind.PROCESS;
+        var call = wait.getCall();
+        return !call.getCompensates()
+                && call.getKind() != Kind.PROCESS
+                && (!call.hasJoin() || call.getJoin().getMode() == ProcessJoin.Mode.FIRST);
     }
 
     static boolean answers(ProcessCall arrived, ProcessCall awaited) {
+        if (awaited.hasJoin())
+            return arrived.getKind() == Kind.SIGNAL
+                    && awaited.getJoin().getSignalsList().contains(arrived.getName());
         return arrived.getKind() == awaited.getKind()
                 && (awaited.getKind() == Kind.SIGNAL
                         ? List.of(awaited.getName().split(Calls.OR, -1)).contains(arrived.getName())
@@ -139,7 +155,7 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
         return call.getKind() == Kind.STEP ? nextTurn() : resumed(call.toBuilder());
     }
 
-    private ProcessEvent resumed(ProcessCall.Builder call) {
+    ProcessEvent resumed(ProcessCall.Builder call) {
         return nextTurn(call.setTimeMillis(now.toEpochMilli()).build());
     }
 

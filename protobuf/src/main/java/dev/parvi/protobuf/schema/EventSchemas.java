@@ -110,13 +110,17 @@ public final class EventSchemas {
         var rpcs = SchemaType.newBuilder()
                 .setName(service.getFullName())
                 .setFile(service.getFile().getName());
-        for (var rpc : service.getMethods()) {
-            if ((rpc.getOptions().getIdempotencyLevel() == IdempotencyLevel.NO_SIDE_EFFECTS) != ofQueries) continue;
-            schemas.add(message.apply(rpc));
-            rpcs.addFields(SchemaField.newBuilder()
-                    .addNames(rpc.getName())
-                    .setType(message.apply(rpc).getFullName()));
-        }
+        var messages = new LinkedHashMap<String, Descriptor>();
+        if (ofQueries && ProcessService.isProcess(service))
+            ProcessService.statusOf(service).ifPresent(status -> messages.put(ProcessService.STATUS, status));
+        else
+            for (var rpc : service.getMethods())
+                if ((rpc.getOptions().getIdempotencyLevel() == IdempotencyLevel.NO_SIDE_EFFECTS) == ofQueries)
+                    messages.put(rpc.getName(), message.apply(rpc));
+        messages.forEach((rpc, type) -> {
+            schemas.add(type);
+            rpcs.addFields(SchemaField.newBuilder().addNames(rpc).setType(type.getFullName()));
+        });
         return EventSchema.newBuilder()
                 .setEntityType(entityType)
                 .addTypes(rpcs)

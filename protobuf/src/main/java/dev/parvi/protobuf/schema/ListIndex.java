@@ -2,7 +2,9 @@ package dev.parvi.protobuf.schema;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.parvi.protobuf.OptionsProto;
+import dev.parvi.protobuf.ProcessState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -12,6 +14,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Fields of a state message by which entities can be listed: one value of the option {@code parvi.v1.index}. */
 public record ListIndex(List<Field> fields) {
@@ -19,10 +23,51 @@ public record ListIndex(List<Field> fields) {
     public static final Set<String> PARAMETERS = Set.of("prefix", "cursor", "limit", "orderBy", "with");
 
     private static final int FIELDS_MAX = 4;
+    private static final FieldDescriptor CUSTOM_STATUS =
+            ProcessState.getDescriptor().findFieldByNumber(ProcessState.CUSTOM_STATUS_FIELD_NUMBER);
     private static final Set<String> MESSAGES = Set.of("google.protobuf.Timestamp", "google.protobuf.Duration");
 
     public ListIndex {
         fields = List.copyOf(fields);
+    }
+
+    /**
+     * The messages in which the names of fields are looked up.
+     *
+     * @param status the message in the field {@code custom_status} of a process, or null
+     */
+    public record Root(Descriptor state, @Nullable Descriptor status) {
+        public static Root of(ServiceDescriptor service, Descriptor state) {
+            return new Root(state, ProcessService.statusOf(service).orElse(null));
+        }
+
+        /** Finds a field as {@link Field#of} does. */
+        public Field field(String name) {
+            var parts = name.split("\\.", 2);
+            return status != null
+                            && parts.length == 2
+                            && Field.find(state, parts[0]).equals(CUSTOM_STATUS)
+                    ? inStatus(Field.of(status, parts[1]))
+                    : Field.of(state, name);
+        }
+    }
+
+    private static Field inStatus(Field field) {
+        return new Field(
+                Stream.concat(Stream.of(CUSTOM_STATUS), field.path().stream()).toList());
+    }
+
+    /** Returns the indexes of a type. An index of a custom status begins with the status of the process, so that a list can leave out the ended ones. */
+    public static List<ListIndex> of(Root root) {
+        var indexes = new ArrayList<>(of(root.state()));
+        var status = root.status();
+        if (status != null)
+            for (var index : of(status))
+                indexes.add(new ListIndex(Stream.concat(
+                                Stream.of(root.field("status")),
+                                index.fields().stream().map(ListIndex::inStatus))
+                        .toList()));
+        return List.copyOf(indexes);
     }
 
     /** Returns the indexes of a state message. Throws {@link IllegalArgumentException} with a sentence about the first mistake. */
@@ -127,6 +172,11 @@ public record ListIndex(List<Field> fields) {
         /** Returns the field that has the value. */
         public FieldDescriptor last() {
             return path.get(path.size() - 1);
+        }
+
+        /** Returns whether the field is part of the custom status of a process. */
+        public boolean isInStatus() {
+            return path.get(0).equals(CUSTOM_STATUS);
         }
 
         public boolean isRepeated() {

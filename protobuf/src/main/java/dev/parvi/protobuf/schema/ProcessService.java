@@ -6,7 +6,9 @@ import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Empty;
 import dev.parvi.protobuf.EntityOptions;
@@ -17,6 +19,7 @@ import dev.parvi.protobuf.ProcessState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +32,9 @@ public final class ProcessService {
     public static final String RUN = "Run";
     public static final String GET = "Get";
     public static final String CANCEL = "Cancel";
+
+    /** Stands for the status among the replies in a schema. */
+    public static final String STATUS = "process.status";
 
     /** The files with the messages of the added rpcs. */
     public static final List<FileDescriptor> IMPORTS =
@@ -45,6 +51,33 @@ public final class ProcessService {
     /** Returns whether an rpc of a process is a signal. */
     public static boolean isSignal(String rpc) {
         return !List.of(RUN, GET, CANCEL).contains(rpc);
+    }
+
+    /** Returns the message of the option {@code status}. Throws {@link IllegalArgumentException} if there is no message of that name. */
+    public static Optional<Descriptor> statusOf(ServiceDescriptor service) {
+        var name = service.getOptions().getExtension(OptionsProto.process).getStatus();
+        if (name.isEmpty()) return Optional.empty();
+        var file = service.getFile();
+        return Optional.of(Stream.of(file.getPackage() + "." + name, name)
+                .flatMap(full -> Stream.concat(Stream.of(file), file.getDependencies().stream())
+                        .flatMap(each -> each.getMessageTypes().stream())
+                        .filter(message -> message.getFullName().equals(full)))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the status \"" + name + "\" is no message at the top level of this file or of its imports")));
+    }
+
+    /** Returns the field that the option {@code starts_with} of a signal names, if it can have a request for {@code Run}. */
+    public static Optional<FieldDescriptor> startFieldOf(MethodDescriptor rpc) {
+        var run = rpc.getService().findMethodByName(RUN);
+        return Optional.ofNullable(
+                        rpc.getInputType().findFieldByName(rpc.getOptions().getExtension(OptionsProto.startsWith)))
+                .filter(field -> run != null
+                        && isProcess(rpc.getService())
+                        && isSignal(rpc.getName())
+                        && !field.isRepeated()
+                        && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                        && field.getMessageType().equals(run.getInputType()));
     }
 
     /** Returns the file with all its processes completed. */

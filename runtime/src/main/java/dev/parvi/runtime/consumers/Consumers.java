@@ -1,5 +1,6 @@
 package dev.parvi.runtime.consumers;
 
+import dev.parvi.core.limits.Limits;
 import dev.parvi.core.logs.RemovalReason;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.Positions;
@@ -27,8 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
@@ -142,13 +141,12 @@ public final class Consumers {
             List<String> purged,
             EntityClient client,
             List<Entity<?, ?>> entities,
-            int idBytesMax) {
+            int idBytesMax,
+            Limits limits) {
         var byType = new HashMap<String, Entity<?, ?>>();
         entities.forEach(entity -> byType.put(entity.type().name(), entity));
         var threads = Executors.newCachedThreadPool(Daemons.numbered("parvi-consumer"));
-        var alarms = new ScheduledThreadPoolExecutor(
-                1, Daemons.named("parvi-process-alarms"), new ThreadPoolExecutor.DiscardPolicy());
-        alarms.setRemoveOnCancelPolicy(true);
+
         var journal = EventStoreExtension.of(system);
         var store = new StoreAdapter(journal.plainStore());
         return new Consumers(
@@ -162,7 +160,7 @@ public final class Consumers {
                         idBytesMax,
                         threads,
                         new StepThreads(),
-                        alarms,
+                        limits,
                         Cluster.get(system)),
                 Stream.concat(
                                 consumers.stream().map(WorkerKind::of),
@@ -181,7 +179,7 @@ public final class Consumers {
 
     private void onHint(WorkerHint hint) {
         var here = running.get(hint.getWorker());
-        if (here != null) here.hint(hint.getRevisionsMap());
+        if (here != null) here.hint(hint);
     }
 
     private synchronized void assign() {
@@ -245,7 +243,8 @@ public final class Consumers {
                 () -> DELIVERIES_MAX / workersHere.getOrDefault(consumer.name(), 1),
                 () -> onAllNodes.contains(consumer.name()),
                 activity);
-        ended = CompletableFuture.allOf(ended, CompletableFuture.runAsync(worker, shared.threads()));
+        ended = CompletableFuture.allOf(
+                ended, CompletableFuture.runAsync(worker, shared.threads()).thenCompose(done -> worker.tasksEnded()));
         return worker;
     }
 
@@ -263,7 +262,7 @@ public final class Consumers {
                 .handle((done, late) -> {
                     shared.threads().shutdownNow();
                     shared.steps().stop();
-                    shared.alarms().shutdownNow();
+
                     return done;
                 });
     }

@@ -2,6 +2,7 @@ package dev.parvi.runtime.consumers;
 
 import dev.parvi.core.delivery.Activity;
 import dev.parvi.core.delivery.NextAttempt;
+import dev.parvi.core.delivery.StepWaits;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.timers.Schedule;
@@ -84,7 +85,7 @@ class DeliveryLines implements WorkerHost.Observer {
 
         @Override
         public void end(@Nullable Throwable failure) {
-            span.end(failure instanceof NextAttempt ? failure.getCause() : failure);
+            span.end(failure instanceof NextAttempt || failure instanceof StepWaits ? failure.getCause() : failure);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.parvi.runtime.consumers;
 
 import dev.parvi.core.positions.Workers;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.protobuf.WorkerHint;
 import dev.parvi.sharding.MemberRoles;
 import dev.parvi.tasks.Daemons;
@@ -16,14 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.AbstractActor;
-import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.PoisonPill;
-import org.apache.pekko.actor.Props;
-import org.apache.pekko.actor.RootActorPath;
-import org.apache.pekko.cluster.Cluster;
 
 /**
  * Tells workers that entities of this node have stored events for them. The more events there are, the more of them share one hint. If
@@ -44,9 +39,9 @@ final class Hints implements AutoCloseable {
 
     private final ActorSystem system;
     private final boolean isFeedDelayed;
-    private final Address self;
+
     private final ToIntFunction<String> sliceOf;
-    private final Consumer<WorkerHint> receiver;
+
     private final Map<String, List<Share>> sharesByType = new HashMap<>();
     private final Map<String, Share> sharesByWorker = new HashMap<>();
 
@@ -54,7 +49,7 @@ final class Hints implements AutoCloseable {
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, Daemons.named(ACTOR), new ThreadPoolExecutor.DiscardPolicy());
 
-    private final ActorRef inbox;
+    private final Inbox<WorkerHint> inbox;
 
     /**
      * @param types the entity type of each consumer, by name
@@ -68,9 +63,9 @@ final class Hints implements AutoCloseable {
             Consumer<WorkerHint> receiver) {
         this.isFeedDelayed = isFeedDelayed;
         this.system = system;
-        this.self = Cluster.get(system).selfAddress();
+
         this.sliceOf = sliceOf;
-        this.receiver = receiver;
+
         for (var consumer : types.keySet()) {
             var shares = sharesByType.computeIfAbsent(
                     types.get(consumer),
@@ -80,7 +75,7 @@ final class Hints implements AutoCloseable {
             for (var number = 0; number < shares.size(); number++)
                 sharesByWorker.put(nameOf(consumer, number), shares.get(number));
         }
-        this.inbox = system.actorOf(Props.create(Inbox.class, () -> new Inbox(receiver)), ACTOR);
+        this.inbox = new Inbox<>(system, ACTOR, WorkerHint.parser(), receiver);
     }
 
     static String nameOf(String consumer, int number) {
@@ -105,21 +100,37 @@ final class Hints implements AutoCloseable {
         shares.get(Workers.partOf(slice)).onStored(entity, revision);
     }
 
+    /** Sends a hint of its own at once, because an urgent step must not wait until its worker has read the events before it. Thread-safe. */
+    void onTasksChanged(String type, String process, long revision) {
+        var worker = ProcessWorker.nameOf(type);
+        var slice = sliceOf.applyAsInt(process);
+        for (var name : List.of(nameOf(worker, Workers.quarterOf(slice)), nameOf(worker, Workers.partOf(slice)))) {
+            var node = Objects.requireNonNull(sharesByWorker.get(name))
+                    .nodesByWorker
+                    .get(name);
+            if (node != null)
+                inbox.send(
+                        node,
+                        WorkerHint.newBuilder()
+                                .setWorker(name)
+                                .putTasks(process, revision)
+                                .build());
+        }
+    }
+
     private void send(String worker, Address node, Map<String, Long> revisions) {
-        var hint = WorkerHint.newBuilder()
-                .setWorker(worker)
-                .putAllRevisions(revisions)
-                .build();
-        if (self.equals(node)) receiver.accept(hint);
-        else
-            system.actorSelection(new RootActorPath(node, "/").child("user").child(ACTOR))
-                    .tell(hint.toByteArray(), ActorRef.noSender());
+        inbox.send(
+                node,
+                WorkerHint.newBuilder()
+                        .setWorker(worker)
+                        .putAllRevisions(revisions)
+                        .build());
     }
 
     @Override
     public void close() {
         timer.shutdownNow();
-        inbox.tell(PoisonPill.getInstance(), ActorRef.noSender());
+        inbox.close();
     }
 
     /** The entities of one type whose events go to the same workers. */
@@ -159,21 +170,6 @@ final class Hints implements AutoCloseable {
             var taken = take();
             if (!taken.isEmpty() && !MemberRoles.allHave(system, ROLE)) taken.clear();
             nodesByWorker.forEach((worker, node) -> send(worker, node, taken));
-        }
-    }
-
-    private static final class Inbox extends AbstractActor {
-        private final Consumer<WorkerHint> receiver;
-
-        Inbox(Consumer<WorkerHint> receiver) {
-            this.receiver = receiver;
-        }
-
-        @Override
-        public Receive createReceive() {
-            return receiveBuilder()
-                    .match(byte[].class, bytes -> receiver.accept(WorkerHint.parseFrom(bytes)))
-                    .build();
         }
     }
 }

@@ -1,7 +1,9 @@
 package dev.parvi.runtime.consumers;
 
 import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.limits.Limits;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.process.TurnHost;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -9,6 +11,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
+import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.sharding.MemberRoles;
 import java.time.Duration;
@@ -17,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.cluster.Cluster;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +49,7 @@ class NodeHost implements TurnHost {
             int idBytesMax,
             ExecutorService threads,
             StepThreads steps,
-            ScheduledExecutorService alarms,
+            Limits limits,
             Cluster cluster) {}
 
     static Tick now() {
@@ -111,8 +114,22 @@ class NodeHost implements TurnHost {
 
     @Override
     public Runnable after(Duration pause, Runnable task) {
-        var due = shared.alarms.schedule(task, pause.toMillis(), TimeUnit.MILLISECONDS);
-        return () -> due.cancel(false);
+        return shared.limits.host().after(pause, task);
+    }
+
+    @Override
+    public Limits limits() {
+        return shared.limits;
+    }
+
+    @Override
+    public Optional<DurableProcess<?, ?>> process(String type) {
+        return ProcessWorker.find(type, shared.consumers);
+    }
+
+    @Override
+    public Duration withJitter(Duration pause) {
+        return pause.plusMillis(ThreadLocalRandom.current().nextLong(pause.toMillis() / 10 + 1));
     }
 
     @Override

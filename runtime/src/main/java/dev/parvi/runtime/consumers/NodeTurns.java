@@ -2,8 +2,11 @@ package dev.parvi.runtime.consumers;
 
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.process.OwnedTurns;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.Tasks;
+import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.sharding.ShardedEntities;
 import java.util.HashMap;
@@ -43,8 +46,16 @@ final class NodeTurns implements ShardedEntities.Turns {
     public void onStored(Logs.Entry event, ProcessState state) {
         var type = EntityName.parse(event.log()).type();
         var turns = byType.get(type);
+        if (turns != null
+                && state.getCallsList().stream().anyMatch(Tasks::isPendingStep)
+                && concernsTasks(StoredCalls.eventIn(event)))
+            hints.onTasksChanged(type, event.log(), event.shownRevision());
         if (turns != null && turns.onStored(event, state) && sendsHintsFor(type))
             hints.onStored(type, event.log(), event.revision());
+    }
+
+    private static boolean concernsTasks(ProcessEvent event) {
+        return Tasks.mayBeQueuedBy(event) || event.hasCancelRequested();
     }
 
     /** A step goes on when its shard moves. The worker waits for it while its node is a member, so that the provider gets no repetition. */

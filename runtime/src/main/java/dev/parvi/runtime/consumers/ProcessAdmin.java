@@ -1,5 +1,6 @@
 package dev.parvi.runtime.consumers;
 
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.Timestamps;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.process.HoldAdvice;
@@ -20,6 +21,7 @@ import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessView;
 import dev.parvi.protobuf.ProcessesView;
 import dev.parvi.protobuf.schema.ProcessService;
+import dev.parvi.runtime.history.MessageJson;
 import dev.parvi.runtime.history.StateReplayer;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,15 +92,27 @@ public final class ProcessAdmin {
                 .collect(Collectors.toMap(HeldView::getEntity, each -> each, (one, same) -> one));
     }
 
-    private static ProcessView.Builder view(String entity, CommandOutcome outcome, Map<String, HeldView> held) {
+    private ProcessView.Builder view(String entity, CommandOutcome outcome, Map<String, HeldView> held) {
         var view = ProcessView.newBuilder().setEntity(entity).setHeld(held.containsKey(entity));
         if (outcome instanceof CommandOutcome.Completed completed && completed.reply() instanceof ProcessInfo info)
-            view.setStartedAt(info.getStartedAt()).setDetail(detail(info));
+            view.setStartedAt(info.getStartedAt())
+                    .setDetail(detail(info))
+                    .setCustomStatus(statusOf(EntityName.parse(entity).type(), info));
         else view.setDetail("does not answer: " + ((Throwable) outcome).getMessage());
         var hold = held.get(entity);
         return hold == null
                 ? view
                 : view.setDetail("is held: " + hold.getFailure()).setAdvice(HoldAdvice.of(hold.getReason(), entity));
+    }
+
+    private String statusOf(String type, ProcessInfo info) {
+        return ProcessService.statusOf(process(type).type().service())
+                .filter(declared -> info.hasCustomStatus())
+                .map(message -> MessageJson.of(Calls.parse(
+                                DynamicMessage.getDefaultInstance(message),
+                                info.getCustomStatus().getValue()))
+                        .toString())
+                .orElse("");
     }
 
     private static String detail(ProcessInfo info) {

@@ -4,8 +4,12 @@ import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerLoop;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.workers.Worker;
+import dev.parvi.entity.util.Futures;
+import dev.parvi.protobuf.WorkerHint;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +19,8 @@ import java.util.function.IntSupplier;
 
 /** Runs one worker with the clocks of this node, until it is stopped. */
 final class WorkerThread extends NodeHost implements Runnable {
+
+    private static final Duration TASKS_CHECKED_EVERY = Duration.ofMillis(50);
 
     private final int number;
     private final Divisions divisions;
@@ -55,9 +61,21 @@ final class WorkerThread extends NodeHost implements Runnable {
         wake();
     }
 
-    void hint(Map<String, Long> revisions) {
+    /** Completes when the attempts that have outlived the worker are stored. */
+    CompletableFuture<Void> tasksEnded() {
+        return Futures.repeat(() -> {
+            if (!worker.hasTasks() || isEnding()) return CompletableFuture.completedFuture(false);
+            var pause = new CompletableFuture<Boolean>();
+            after(TASKS_CHECKED_EVERY, () -> pause.complete(true));
+            return pause;
+        });
+    }
+
+    void hint(WorkerHint hint) {
+        hint.getTasksMap().forEach(worker::hintTasks);
+        if (hint.getTasksCount() > 0) return;
         if (hinted.size() < Worker.HINTS_MAX)
-            revisions.forEach((entity, revision) -> hinted.merge(entity, revision, Math::max));
+            hint.getRevisionsMap().forEach((entity, revision) -> hinted.merge(entity, revision, Math::max));
         if (!isHinted.getAndSet(true)) wake();
     }
 

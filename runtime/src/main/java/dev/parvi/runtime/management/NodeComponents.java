@@ -1,5 +1,6 @@
 package dev.parvi.runtime.management;
 
+import dev.parvi.core.limits.Limits;
 import dev.parvi.entity.text.Passwords;
 import dev.parvi.metrics.MetricsPage;
 import dev.parvi.persistence.EventStore;
@@ -38,6 +39,7 @@ public record NodeComponents(
         EventStore store,
         NodeMembership inStore,
         ShardedEntities entities,
+        Limits limits,
         ClientAccess clients,
         @Nullable NodeBackup backup,
         List<String> shownTypes,

@@ -1,6 +1,7 @@
 /** The processes of one type and status, the oldest first. */
 import { useState } from "preact/hooks";
 import { html } from "./html.js";
+import { Limits } from "./limits.js";
 import { entityPath, send, timelineLink, usePolled } from "./node.js";
 import { Problem, Table } from "./parts.js";
 import { ago, moment } from "./text.js";
@@ -19,6 +20,7 @@ function Process({ name }) {
     <h1>${name}</h1>
     <${Problem} failure=${failure} />
     ${data && html`<p class=${data.held ? "unwell" : ""}>It ${data.detail}.</p>`}
+    ${data?.customStatus && html`<p>Its status is <code>${data.customStatus}</code></p>`}
     ${data?.advice && html`<p class="help">${data.advice}</p>`}
     ${data && html`<${Table} caption="Timeline" heads=${["time", "what"]} rows=${rows} />`}
     <p class="help"><a href=${timelineLink(name, 1)}>Causes and effects of its start</a></p>
@@ -32,6 +34,7 @@ function Types({ settings }) {
     <${Problem} failure=${failure} />
     ${data?.types.length === 0 && html`<p>This service has no process.</p>`}
     ${data?.types.length > 0 && html`<${Processes} types=${data.types} isAllowed=${settings.commands} />`}
+    <${Limits} isAllowed=${settings.commands} />
   `;
 }
 
@@ -47,12 +50,12 @@ function Processes({ types, isAllowed }) {
       </select>
     </label>
   `;
-  const rowOf = ({ entity, startedAt, detail, held }) => ({
+  const rowOf = ({ entity, startedAt, detail, held, customStatus }) => ({
     key: entity,
     cells: [
       html`<a href="#/processes/${entityPath(entity)}">${entity}</a>`,
       startedAt ? ago(startedAt) : "",
-      html`<span class=${held ? "unwell" : ""}>${detail}</span>`,
+      html`<span class=${held ? "unwell" : ""}>${detail}</span> ${customStatus && html`<code>${customStatus}</code>`}`,
       shown.status === STATUSES[0] && html`<${Cancellation} entity=${entity} isAllowed=${isAllowed} />`,
     ],
   });

@@ -32,6 +32,7 @@ final class Cluster {
     private final Checks checks;
     private final Operator operator;
     private final Sharding sharding;
+    private final SimulatedLimits stepLimits;
     private final List<SimulatedNode> nodes = new ArrayList<>();
 
     /** All nodes that were started, also those that are replaced, by id. */
@@ -53,6 +54,7 @@ final class Cluster {
         this.feed = disk.feed();
         this.generation = StoredRole.read(disk).join().role().getGeneration();
         this.checks = checks;
+        this.stepLimits = new SimulatedLimits(this);
         this.operator = new Operator(run, this);
         this.sharding = deployment().hasRoster() ? new RosterSharding(this, run.size()) : new LooseSharding(this);
     }
@@ -285,6 +287,14 @@ final class Cluster {
                             disk.position(worker.name(), worker.number()).getCursor()))
                 return worker.name() + " has not read the feed to its end";
         return null;
+    }
+
+    boolean hasTasks() {
+        return assigned.values().stream().anyMatch(WorkerCopy::hasTasks);
+    }
+
+    SimulatedLimits stepLimits() {
+        return stepLimits;
     }
 
     int workerOf(String entity) {

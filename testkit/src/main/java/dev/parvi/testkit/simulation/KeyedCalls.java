@@ -1,24 +1,45 @@
 package dev.parvi.testkit.simulation;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** What another system has executed in one seed, by idempotency key. */
 public final class KeyedCalls {
     private final Map<String, String> executed = new LinkedHashMap<>();
-    private BooleanSupplier hasOutage = () -> false;
+    private final Map<Duration, Integer> limits = new TreeMap<>();
+    private final List<Long> arrivals = new ArrayList<>();
+    private @Nullable Run run;
 
-    synchronized void begin(BooleanSupplier outages) {
+    synchronized void begin(Run seed) {
         executed.clear();
-        hasOutage = outages;
+        arrivals.clear();
+        run = seed;
+    }
+
+    public synchronized void limit(int requests, Duration period) {
+        limits.put(period, requests);
     }
 
     public synchronized void call(String key, String request) {
         executed.putIfAbsent(key, request);
-        if (hasOutage.getAsBoolean()) throw new Network.Fault("the answer of the provider is lost");
+        var seed = run;
+        if (seed == null) return;
+        var now = seed.loop().now();
+        arrivals.add(now);
+        limits.forEach((period, max) -> {
+            var count = arrivals.stream()
+                    .filter(time -> time > now - period.toMillis())
+                    .count();
+            if (count > max * (1L + seed.replacedNodes()))
+                seed.loop().fail("the provider has got " + count + " requests in " + period + ", but accepts " + max);
+        });
+        if (seed.network().hasOutage()) throw new Network.Fault("the answer of the provider is lost");
     }
 
     public synchronized List<String> executed() {

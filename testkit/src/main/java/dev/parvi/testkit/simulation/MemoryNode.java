@@ -61,12 +61,13 @@ public final class MemoryNode implements EntityClient {
     private final DeliveryStore store = new StoreAdapter(events);
     private final Map<String, MemoryEntity> alive = new LinkedHashMap<>();
     private final Queue<Runnable> steps = new ArrayDeque<>();
+    private final MemoryAlarms alarms = new MemoryAlarms(this::now);
     private final MemoryWorkers workers;
 
     /** The entities that may have something to remove at a time. */
     private final TreeMap<Instant, Set<String>> aging = new TreeMap<>();
 
-    private Duration passed = Duration.ZERO;
+    private volatile Duration passed = Duration.ZERO;
     private boolean isSettling;
 
     /** @param onEvent gets each event of an entity when it is stored */
@@ -74,7 +75,7 @@ public final class MemoryNode implements EntityClient {
         this.clock = clock;
         this.onEvent = onEvent;
         served.forEach(entity -> entities.put(entity.type().name(), entity));
-        this.workers = new MemoryWorkers(store, new OwnClient(), entities, this::now);
+        this.workers = new MemoryWorkers(store, new OwnClient(), entities, alarms);
     }
 
     /** Adds a consumer for all later events. */
@@ -87,6 +88,10 @@ public final class MemoryNode implements EntityClient {
 
     public Instant now() {
         return clock.instant().plus(passed);
+    }
+
+    public void setStepLength(String step, Duration length) {
+        workers.setStepLength(step, length);
     }
 
     public DeliveryStore store() {
@@ -172,6 +177,11 @@ public final class MemoryNode implements EntityClient {
                     timer.map(next -> Instant.ofEpochMilli(next.timeMillis())).orElse(end);
             var isAging = !aging.isEmpty() && !aging.firstKey().isAfter(until);
             var time = isAging ? aging.firstKey() : until;
+            if (!alarms.next().isAfter(time) && !isSettling) {
+                if (alarms.next().isAfter(now())) setTime(alarms.next());
+                settle();
+                continue;
+            }
             if (time.isAfter(now())) setTime(time);
             if (isAging) aging.pollFirstEntry().getValue().forEach(this::age);
             else if (timer.isEmpty()) return;
@@ -206,10 +216,10 @@ public final class MemoryNode implements EntityClient {
         Throwable first = null;
         try {
             var purged = new ArrayList<Logs.Entry>();
-            for (var event = events.reveal(); event != null; event = events.reveal()) {
-                var failure = workers.deliver(event.log());
+            for (var event = events.reveal(); event != null || alarms.runNext(); event = events.reveal()) {
+                var failure = event == null ? workers.resume() : workers.deliver(event.log());
                 if (first == null) first = failure;
-                if (event.endsPast()) purged.add(event);
+                if (event != null && event.endsPast()) purged.add(event);
             }
             for (var event : purged)
                 Purger.purge(store, event, now().toEpochMilli()).join();

@@ -7,11 +7,13 @@ import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.limits.Limits;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.process.TurnHost;
 import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.core.timers.Schedule;
@@ -23,15 +25,18 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
+import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.HeldEntity;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -58,7 +63,15 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
     private final Semaphore wakeUps = new Semaphore(0);
     private @Nullable Running current;
     private volatile @Nullable Thread owner;
-    private final InstantSource clock;
+    private final MemoryAlarms alarms;
+    private final Limits limits;
+    private final List<EventConsumer<?>> code = new ArrayList<>();
+    private final Map<String, Duration> stepLengths = new HashMap<>();
+
+    /** The entities whose steps wait for a limit or a pause. */
+    private final Map<Running, Set<String>> waiting = new LinkedHashMap<>();
+
+    private String failedEntity = "";
     private final Set<String> advice = new HashSet<>();
     private boolean isAdvancing;
     private long uptime;
@@ -73,8 +86,10 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
 
     private record Running(EventConsumer<?> consumer, int quarter, Worker worker, String log) {}
 
-    MemoryWorkers(DeliveryStore store, EntityClient client, Map<String, Entity<?, ?>> entities, InstantSource clock) {
-        this.clock = clock;
+    MemoryWorkers(DeliveryStore store, EntityClient client, Map<String, Entity<?, ?>> entities, MemoryAlarms alarms) {
+        this.alarms = alarms;
+        this.limits = new Limits(alarms, Map.of());
+        limits.onMembers(List.of(alarms.nodeId()), Set.of(alarms.nodeId()));
         this.store = store;
         this.client = client;
         this.entities = entities;
@@ -83,6 +98,7 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
 
     /** Starts a consumer after the events so far. Anonymous classes have the same empty name, so a second one gets another. */
     <E extends Message> void add(EventConsumer<E> added) {
+        code.add(added);
         var isTaken = consumers().contains(added.name());
         var consumer = new WrappedConsumer<>(added, isTaken ? added.name() + "-" + all.size() : added.name()) {
             @Override
@@ -119,38 +135,56 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
             if (each.quarter != store.workerOf(entity)
                     || !entity.startsWith(
                             EntityName.prefixOf(each.consumer.type().name()))) continue;
-            var failed = deliver(each, entity);
+            var failed = deliver(each, !waiting.getOrDefault(each, Set.of()).contains(entity));
+            if (first == null) first = failed;
+        }
+        return first;
+    }
+
+    /** Delivers the events again whose steps may now run. Returns the first failure. */
+    @Nullable
+    Throwable resume() {
+        if (wakeUps.drainPermits() == 0) return null;
+        Throwable first = null;
+        for (var each : List.copyOf(waiting.keySet())) {
+            var failed = deliver(each, false);
             if (first == null) first = failed;
         }
         return first;
     }
 
     /** Attempts of steps follow each other without a pause. */
-    private @Nullable Throwable deliver(Running running, String entity) {
-        while (true) {
-            hasEnded = false;
+    private @Nullable Throwable deliver(Running running, boolean expectsDelivery) {
+        Throwable first = null;
+        hasEnded = !expectsDelivery;
+        for (var time = REST_MILLIS; ; time = 4 * REST_MILLIS) {
             failure = null;
             thrown = null;
             while (!hasEnded) pass(running, REST_MILLIS);
-            pass(running, REST_MILLIS);
+            pass(running, time);
             var failed = failure;
-            if (failed == null) return thrown instanceof NotServing ? new CompletionException(thrown) : null;
+            if (failed == null)
+                return first == null && thrown instanceof NotServing ? new CompletionException(thrown) : first;
+            if (!expectsDelivery) pass(running, REST_MILLIS);
             var isRetried = failed instanceof NextAttempt;
             positions
                     .resolve(
                             running.consumer.name(),
-                            entity,
+                            failedEntity,
                             0,
                             isRetried ? Positions.Resolution.RETRY : Positions.Resolution.SKIP)
                     .join();
-            if (isRetried) continue;
-            pass(running, 4 * REST_MILLIS);
-            if (thrown == null && running.consumer.type().isProcess()) thrown = failed;
-            if (thrown == null) return new CompletionException(failed);
-            return thrown instanceof RuntimeException || thrown instanceof Error
-                    ? thrown
-                    : new IllegalStateException(running.consumer.name() + " failed", thrown);
+            hasEnded = !isRetried;
+            if (!isRetried && first == null) first = shown(running, failed);
         }
+    }
+
+    private Throwable shown(Running running, Throwable failed) {
+        var own = thrown == null && running.consumer.type().isProcess() ? failed : thrown;
+        if (own == null) return new CompletionException(failed);
+        return own instanceof RuntimeException || own instanceof Error
+                ? own
+                : new IllegalStateException(running.consumer.name() + " failed", own);
     }
 
     /** Returns the earliest timer of all consumers. */
@@ -211,14 +245,19 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
 
     @Override
     public Runnable run(Runnable code) {
-        tasks.add(code);
-        wake();
+        if (current == null) code.run();
+        else {
+            tasks.add(code);
+            wake();
+        }
         return () -> {};
     }
 
     @Override
     public Activity onDelivery(Logs.Entry event) {
-        isDelivering = true;
+        isDelivering = current != null;
+        waiting.computeIfPresent(
+                current, (worker, entities) -> entities.remove(event.log()) && entities.isEmpty() ? null : entities);
         return Activity.within(event.event().getTrace());
     }
 
@@ -226,6 +265,14 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
     public void onHandled() {
         isDelivering = false;
         hasEnded = true;
+    }
+
+    @Override
+    public void onWaiting(String entity) {
+        waiting.computeIfAbsent(Objects.requireNonNull(current), first -> new HashSet<>())
+                .add(entity);
+        thrown = null;
+        onHandled();
     }
 
     /** The consumer would take the missing entity for a rejection. */
@@ -237,6 +284,7 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
     @Override
     public void onFailed(HeldEntity held, Throwable cause) {
         failure = cause;
+        failedEntity = held.getEntity();
         onHandled();
     }
 
@@ -267,13 +315,31 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
 
     @Override
     public Tick tick() {
-        return new Tick(clock.millis(), uptime);
+        return new Tick(alarms.millis(), alarms.uptime());
     }
 
-    /** Tests apply no time limits, and their commands need no second attempt. */
     @Override
     public Runnable after(Duration pause, Runnable task) {
-        return () -> {};
+        return alarms.after(pause, task);
+    }
+
+    @Override
+    public Limits limits() {
+        return limits;
+    }
+
+    @Override
+    public Optional<DurableProcess<?, ?>> process(String type) {
+        return ProcessWorker.find(type, code);
+    }
+
+    void setStepLength(String step, Duration length) {
+        stepLengths.put(step, length);
+    }
+
+    @Override
+    public Duration lengthOf(String step) {
+        return stepLengths.getOrDefault(step, Duration.ZERO);
     }
 
     @Override

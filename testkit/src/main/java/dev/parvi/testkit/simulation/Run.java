@@ -60,7 +60,7 @@ final class Run {
     /** @param plan adds the actions and faults to the loop, after the set-up */
     @Nullable
     AssertionError execute(Runnable plan) {
-        application.surroundings().providers.forEach(provider -> provider.begin(network::hasOutage));
+        application.surroundings().providers.forEach(provider -> provider.begin(this));
         application.surroundings().readModels.values().forEach(Runnable::run);
         moveTo(cluster);
         cluster.resume();
@@ -197,6 +197,8 @@ final class Run {
         if (unfinished == null && clients.areWaiting()) unfinished = "a command of a client has no outcome";
         if (unfinished == null) unfinished = cluster.checks().unfinished(releases.current());
         if (unfinished == null) unfinished = cluster.behind();
+        if (unfinished == null && cluster.hasTasks() && loop.millis() < horizonMillis() + ABANDONED_FOR.toMillis())
+            unfinished = "a step has not ended";
         if (unfinished == null) unfinished = Removals.unfinished(cluster);
         var isAtRest = unfinished == null;
         var calm = loop.now() - calmAt;
@@ -221,6 +223,10 @@ final class Run {
 
     SimulatedNode newNode(Cluster of) {
         return new SimulatedNode(++nodes, of, releases.current());
+    }
+
+    int replacedNodes() {
+        return nodes - size;
     }
 
     int size() {

@@ -3,17 +3,20 @@ package dev.parvi.testkit.simulation;
 import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.limits.Limits;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.process.TurnHost;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
+import dev.parvi.process.DurableProcess;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** What a simulated node gives to the turns that it runs as their owner, and to its workers. */
@@ -95,11 +98,27 @@ class SimulatedHost implements TurnHost, WorkerHost.Observer {
 
     @Override
     public Runnable after(Duration pause, Runnable task) {
-        var isCancelled = new AtomicBoolean();
-        node.after(pause.toMillis(), () -> {
-            if (!isCancelled.get()) task.run();
-        });
-        return () -> isCancelled.set(true);
+        return node.inOrderAfter(pause, task);
+    }
+
+    @Override
+    public Limits limits() {
+        return cluster.stepLimits().of(node);
+    }
+
+    @Override
+    public long nodeId() {
+        return node.id();
+    }
+
+    @Override
+    public Optional<DurableProcess<?, ?>> process(String type) {
+        return ProcessWorker.find(type, node.consumers());
+    }
+
+    @Override
+    public Duration lengthOf(String step) {
+        return cluster.application().surroundings().stepLengths.getOrDefault(step, Duration.ZERO);
     }
 
     /** Two releases may give the same lambda other settings. */

@@ -9,10 +9,14 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.protobuf.ProcessState;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** One process, with its clock, its release and its copies of entities. */
@@ -26,6 +30,7 @@ final class SimulatedNode implements ProcessOwner {
     private final DeliveryStore entityStore;
     private final Map<String, EntityCopy> entities = new LinkedHashMap<>();
     private final Map<String, OwnedTurns> turns = new HashMap<>();
+    private final Queue<Runnable> alarms = new ArrayDeque<>();
     private @Nullable Member member;
     private Ownership ownership = Ownership.ALWAYS;
     private long pausedUntil;
@@ -60,6 +65,19 @@ final class SimulatedNode implements ProcessOwner {
             if (loop.now() < pausedUntil) after(pausedUntil - loop.now() + loop.below(20), task);
             else task.run();
         });
+    }
+
+    /** Like {@link #after}, but a pause keeps the order of the tasks, as it does for the queue of one thread. The result cancels the task. */
+    Runnable inOrderAfter(Duration delay, Runnable task) {
+        var isCancelled = new AtomicBoolean();
+        loop.after(delay.toMillis(), () -> {
+            if (isCancelled.get()) return;
+            alarms.add(() -> {
+                if (!isCancelled.get()) task.run();
+            });
+            after(0, () -> alarms.remove().run());
+        });
+        return () -> isCancelled.set(true);
     }
 
     void receive(Pending pending) {

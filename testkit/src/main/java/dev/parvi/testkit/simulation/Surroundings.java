@@ -23,6 +23,7 @@ public final class Surroundings {
     final Map<String, Runnable> readModels = new LinkedHashMap<>();
 
     final Map<String, Retention> shortened = new HashMap<>();
+    final Map<String, Duration> stepLengths = new HashMap<>();
     int recoveryPercent = 25;
     long journalFromMillis;
     boolean forcesPurges;
@@ -43,6 +44,10 @@ public final class Surroundings {
 
     public void shorten(EntityType<?, ?> type, Duration keep) {
         shortened.put(type.name(), type.retention().shortened(keep));
+    }
+
+    public void setStepLength(String step, Duration length) {
+        stepLengths.put(step, length);
     }
 
     public void forcePurges() {

@@ -78,6 +78,10 @@ final class WorkerCopy extends SimulatedHost {
         worker.advance(new Tick(node.millis(), loop.now() + Duration.ofDays(1).toMillis()));
     }
 
+    boolean hasTasks() {
+        return worker.hasTasks();
+    }
+
     boolean hasEnded() {
         return worker.hasEnded() || node.hasCrashed();
     }

@@ -7,16 +7,21 @@ import com.google.protobuf.Empty;
 import com.google.protobuf.Int64Value;
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityClient;
+import dev.parvi.entity.Limit;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.Retry;
+import dev.parvi.entity.RetryAfter;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.process.ProcessContext;
+import dev.parvi.process.Task;
 import dev.parvi.process.journal.SignalSource;
 import dev.parvi.testkit.errands.Errand;
 import dev.parvi.testkit.errands.ErrandClient;
 import dev.parvi.testkit.errands.JarClient;
 import dev.parvi.testkit.errands.Note;
 import dev.parvi.testkit.errands.RetypedNote;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +36,8 @@ final class Interpreter {
     static final List<String> SHELF = List.of("s1", "s2");
 
     private static final long STOCK = 1_000;
+    private static final Retry LIMITED =
+            Retry.forever().limitedBy(Limit.named("provider").atOnce(1));
 
     private final ProcessContext process;
     private final Note request;
@@ -78,7 +85,13 @@ final class Interpreter {
     private void run(Statement statement) {
         if (statement.kind() == Statement.Kind.ALL)
             process.all(statement.effects(), effect -> add(TILL, effect).thenRun(() -> compensate(statement, effect)));
-        else for (var item : statement.items()) run(statement, statement.number() + item);
+        else if (statement.kind() == Statement.Kind.PARALLEL_STEPS) {
+            var results = process.<Object>all(statement.effects().stream()
+                    .map(effect -> start(statement, effect, statement.result()))
+                    .toList());
+            for (var n = 0; n < results.size(); n++)
+                expectPrice(statement.effects().get(n), statement.result(), results.get(n));
+        } else for (var item : statement.items()) run(statement, statement.number() + item);
     }
 
     private void run(Statement statement, String label) {
@@ -96,6 +109,20 @@ final class Interpreter {
                                 .get(SHELF.get(statement.number() % 2), Empty.getDefaultInstance())
                                 .getAmount());
             case STEP -> charge(statement, label, statement.result());
+            case LIMITED_STEP -> {
+                process.status(note(label, 0));
+                charge(statement, label, statement.result());
+            }
+            case RACED_STEP ->
+                expectPrice(label, statement.result(), race(start(statement, label, statement.result()), label, time));
+            case RACED_CHILD -> {
+                var id = process.id() + CHILD + label;
+                expect(
+                        label,
+                        Oracle.nameOf(id, request),
+                        race(process.startChild(() -> ErrandClient.of(process).run(id, request)), label, time)
+                                .getText());
+            }
             case SLOW_STEP -> {
                 charge(statement, label, statement.result());
                 sleep(label, time);
@@ -120,7 +147,7 @@ final class Interpreter {
             case BUG -> throw new IllegalStateException(BUG);
             case REJECTED_COMPENSATION -> process.onFailure(() -> addAndWait("lid", label));
             case NESTED_COMPENSATION -> process.onFailure(() -> process.onFailure(() -> addAndWait(TILL, "nested")));
-            case ALL -> throw new AssertionError("all is its own loop");
+            case ALL, PARALLEL_STEPS -> throw new AssertionError("all is its own loop");
         }
     }
 
@@ -179,21 +206,55 @@ final class Interpreter {
         oracle.onWaitEnded(name, label, text.orElse("the timeout at " + process.now()));
     }
 
-    @SuppressWarnings("NullAway")
+    private <T> T race(Task<T> task, String label, Duration time) {
+        var hasWon =
+                process.first(task, process.until(process.now().plus(time))).is(task);
+        oracle.onWaitEnded(name, label, hasWon + " for " + label + " at " + process.now());
+        return task.join();
+    }
+
+    private <T> Task<T> start(Statement statement, String label, Class<T> type) {
+        return statement.isUndone()
+                ? process.startStep("charge", label, type, LIMITED, code(statement, label, type), undo(label, type))
+                : process.startStep("charge", label, type, LIMITED, code(statement, label, type));
+    }
+
     private <T> void charge(Statement statement, String label, Class<T> type) {
-        var price = priceAs(type, label.hashCode());
-        ProcessContext.Step<T> code = key -> {
-            oracle.charge(key, name, label);
-            return type == Void.class ? null : type.cast(price);
+        var retry = statement.kind() == Statement.Kind.LIMITED_STEP ? LIMITED : Retry.forever();
+        var code = code(statement, label, type);
+        expectPrice(
+                label,
+                type,
+                statement.isUndone()
+                        ? process.step("charge", label, type, retry, code, undo(label, type))
+                        : process.step("charge", label, type, retry, code));
+    }
+
+    @SuppressWarnings("NullAway")
+    private <T> ProcessContext.Step<T> code(Statement statement, String label, Class<T> type) {
+        var isPolite = statement.kind() == Statement.Kind.LIMITED_STEP;
+        return key -> {
+            process.lastProgress().ifPresent(progress -> expect(label, key, progress));
+            if (isPolite) process.recordProgress(key);
+            try {
+                oracle.charge(key, name, label);
+            } catch (IOException outage) {
+                if (isPolite) throw new RetryAfter(Duration.ofSeconds(10));
+                throw outage;
+            }
+            return type == Void.class ? null : type.cast(priceAs(type, label.hashCode()));
         };
-        ProcessContext.Undo<T> undo = step -> {
-            step.result().ifPresent(result -> expect(label, price, result));
+    }
+
+    private <T> ProcessContext.Undo<T> undo(String label, Class<T> type) {
+        return step -> {
+            step.result().ifPresent(result -> expectPrice(label, type, result));
             oracle.refund(step, name, label);
         };
-        var result = statement.isUndone()
-                ? process.step("charge", label, type, code, undo)
-                : process.step("charge", label, type, code);
-        if (type != Void.class) expect(label, price, result);
+    }
+
+    private void expectPrice(String label, Class<?> type, Object result) {
+        if (type != Void.class) expect(label, priceAs(type, label.hashCode()), result);
     }
 
     private static Object priceAs(Class<?> type, long price) {

@@ -7,6 +7,7 @@ import dev.parvi.testkit.errands.Note;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -181,7 +182,11 @@ final class Oracle {
         var expected = new ArrayList<String>();
         var undoable = new HashSet<String>();
         for (var statement : reached) {
-            if (seesTimeline || !statement.kind().isStep()) expected.addAll(statement.effects());
+            if (seesTimeline || !statement.kind().isStep())
+                expected.addAll(statement.effects().stream()
+                        .sorted(Comparator.comparing(
+                                effect -> statement.kind() == Kind.PARALLEL_STEPS && !effects.contains(effect)))
+                        .toList());
             if (statement.isUndone()) undoable.addAll(statement.effects());
         }
         if (status != Status.COMPLETED) {

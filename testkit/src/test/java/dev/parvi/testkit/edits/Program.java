@@ -62,7 +62,7 @@ record Program(Function parent, Function child, Edit edit, boolean isMarked) {
         while (true) {
             var parent = statements(random, 2 + random.nextInt(6), true);
             var child = statements(random, 1 + random.nextInt(3), false);
-            var editsChild = parent.stream().anyMatch(each -> each.kind() == Kind.CHILD) && random.nextBoolean();
+            var editsChild = parent.stream().anyMatch(each -> each.kind().isChild()) && random.nextBoolean();
             var before = editsChild ? child : parent;
             var after = edited(before, edit, random);
             var program = new Program(
@@ -85,9 +85,10 @@ record Program(Function parent, Function child, Edit edit, boolean isMarked) {
     private static Statement statement(RandomGenerator random, int number, boolean hasChildren) {
         var kind = oneOf(random.nextInt(3) == 0 ? FREQUENT : List.of(Kind.values()), random);
         var isRare = kind.rejects() || kind.isMistake();
-        if ((isRare && random.nextInt(kind.rejects() ? 2 : 5) > 0) || (kind == Kind.CHILD && !hasChildren))
+        if ((isRare && random.nextInt(kind.rejects() ? 2 : 5) > 0) || (kind.isChild() && !hasChildren))
             return statement(random, number, hasChildren);
-        var passes = kind == Kind.ALL || random.nextInt(4) == 0 ? 2 + random.nextInt(2) : 1;
+        var passes =
+                kind == Kind.ALL || kind == Kind.PARALLEL_STEPS || random.nextInt(4) == 0 ? 2 + random.nextInt(2) : 1;
         return new Statement(
                 kind,
                 number,
@@ -137,7 +138,7 @@ record Program(Function parent, Function child, Edit edit, boolean isMarked) {
     }
 
     boolean has(Predicate<Kind> test) {
-        return parent.has(test) || (parent.has(Kind.CHILD::equals) && child.has(test));
+        return parent.has(test) || (parent.has(Kind::isChild) && child.has(test));
     }
 
     @Override

@@ -12,9 +12,11 @@ import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.Tasks;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessInfo.Status;
+import dev.parvi.protobuf.ProcessJoin;
 import dev.parvi.protobuf.ProcessJoined;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.ProcessTurn;
@@ -165,18 +167,15 @@ class Rollout extends SerialHost {
         if (!state.hasWait()) {
             takeTurn(id);
             hasCrashed = false;
-        } else if (awaited.getKind() == ProcessCall.Kind.PROCESS) {
-            var joined = ProcessJoined.newBuilder().setParent(entityOf(id)).setCancels(state.getCancelRequested());
-            var result = (ProcessCall)
-                    Calls.require(execute(EntityName.parse(awaited.getName()).id(), ".Join", joined.build()));
-            if (Calls.hasOutcome(result))
-                send(
-                        id,
-                        ".Notify",
-                        result.toBuilder()
-                                .setKind(awaited.getKind())
-                                .setName(awaited.getName())
-                                .build());
+        } else if (awaited.getKind() == ProcessCall.Kind.PROCESS)
+            join(id, awaited.getName(), state.getCancelRequested());
+        else if (awaited.hasJoin() && !(awaited.getJoin().getTimed() && chance(30))) {
+            for (var child : Tasks.awaitedChildren(state))
+                join(id, child, awaited.getJoin().getMode() == ProcessJoin.Mode.STOP);
+            trace.add("tasks of " + id);
+            runTasks(Interpreter.release(program, isSecond, oracle), id);
+            hasCrashed = false;
+            advanceTo(now().plusSeconds(20));
         } else {
             advanceTo(Calls.instant(state.getWait().getUntil()));
             send(
@@ -184,6 +183,19 @@ class Rollout extends SerialHost {
                     ".Resume",
                     ProcessTurn.newBuilder().setNumber(state.getTurn()).build());
         }
+    }
+
+    private void join(String id, String child, boolean cancels) {
+        var joined = ProcessJoined.newBuilder().setParent(entityOf(id)).setCancels(cancels);
+        var result = (ProcessCall) Calls.require(execute(EntityName.parse(child).id(), ".Join", joined.build()));
+        if (Calls.hasOutcome(result))
+            send(
+                    id,
+                    ".Notify",
+                    result.toBuilder()
+                            .setKind(ProcessCall.Kind.PROCESS)
+                            .setName(child)
+                            .build());
     }
 
     private void takeTurn(String id) {

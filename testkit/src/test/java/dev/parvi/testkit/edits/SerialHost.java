@@ -4,11 +4,14 @@ import com.google.protobuf.Message;
 import dev.parvi.core.delivery.Activity;
 import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.limits.Limits;
+import dev.parvi.core.limits.LimitsHost;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.process.TurnHost;
 import dev.parvi.core.process.TurnRunner;
+import dev.parvi.core.process.WorkerTasks;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -16,6 +19,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ProcessState;
@@ -27,17 +31,21 @@ import dev.parvi.testkit.errands.Note;
 import dev.parvi.testkit.simulation.MemoryNode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the real turns and entities on the calling thread, without workers. Each command takes a millisecond. */
-abstract class SerialHost implements TurnHost, EntityClient {
+abstract class SerialHost implements TurnHost, LimitsHost, EntityClient {
     private static final List<Entity<?, ?>> ENTITIES = List.of(new Jar(), new ErrandEntity());
 
     /** The engine's pauses between attempts are shorter, and its time limits are not. */
@@ -51,6 +59,11 @@ abstract class SerialHost implements TurnHost, EntityClient {
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
     private MemoryNode node = new MemoryNode(this::now, ENTITIES, this::onStored);
     private Consumer<Note> onAdded = this::onAdded;
+
+    private final Queue<Runnable> alarms = new ArrayDeque<>();
+    private Limits limits = new Limits(this, Map.of());
+    private @Nullable Errand ofTasks;
+    private long nodeId;
 
     private record Executed(Instant time, EntityCommand command) {}
 
@@ -101,6 +114,44 @@ abstract class SerialHost implements TurnHost, EntityClient {
                 Activity.within("")));
     }
 
+    /** Lets a new node run the tasks of a process, until they pause for long or the node crashes. */
+    final void runTasks(Errand release, String id) {
+        ofTasks = release;
+        nodeId++;
+        limits = new Limits(this, Map.of());
+        limits.onMembers(List.of(nodeId), Set.of(nodeId));
+        var tasks = WorkerTasks.of(release, this).orElseThrow();
+        tasks.resume("", false);
+        tasks.onChanged(entityOf(id), 0);
+        while (!alarms.isEmpty() && !isEnding()) alarms.remove().run();
+        alarms.clear();
+    }
+
+    @Override
+    public Optional<DurableProcess<?, ?>> process(String type) {
+        return Optional.ofNullable(ofTasks);
+    }
+
+    @Override
+    public Limits limits() {
+        return limits;
+    }
+
+    @Override
+    public long nodeId() {
+        return nodeId;
+    }
+
+    @Override
+    public long millis() {
+        return tick().millis();
+    }
+
+    @Override
+    public long uptime() {
+        return tick().uptime();
+    }
+
     /** Returns what {@code parvi verify} would report, or null. */
     final @Nullable Throwable rehearse(Errand release, String id, ProcessState state) {
         return Failures.of(TurnRunner.rehearse(this, release, Objects.requireNonNull(turns.get(id)), state));
@@ -144,6 +195,10 @@ abstract class SerialHost implements TurnHost, EntityClient {
 
     @Override
     public Runnable after(Duration pause, Runnable task) {
+        if (pause.isZero()) {
+            alarms.add(task);
+            return () -> alarms.remove(task);
+        }
         return pause.compareTo(TIME_LIMIT) < 0 ? run(task) : () -> {};
     }
 

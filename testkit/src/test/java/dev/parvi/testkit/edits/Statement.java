@@ -17,6 +17,12 @@ record Statement(Kind kind, int number, boolean isUndone, Class<?> result, List<
         STEP,
         /** A step and then a sleep, so that a release often arrives between two passes of its loop. */
         SLOW_STEP,
+        /** It sets the status, records progress, and follows the provider's requests for a pause. */
+        LIMITED_STEP,
+        /** A step that may lose against a time, and is joined afterwards. */
+        RACED_STEP,
+        PARALLEL_STEPS,
+        RACED_CHILD,
         SLEEP,
         SIGNAL,
         ALL,
@@ -41,7 +47,15 @@ record Statement(Kind kind, int number, boolean isUndone, Class<?> result, List<
         }
 
         boolean isStep() {
-            return this == STEP || this == SLOW_STEP;
+            return this == STEP
+                    || this == SLOW_STEP
+                    || this == LIMITED_STEP
+                    || this == RACED_STEP
+                    || this == PARALLEL_STEPS;
+        }
+
+        boolean isChild() {
+            return this == CHILD || this == RACED_CHILD;
         }
 
         boolean canBeUndone() {
@@ -52,9 +66,10 @@ record Statement(Kind kind, int number, boolean isUndone, Class<?> result, List<
     /** Returns what the jars and the provider must get from this statement. Effects in no certain order differ only after a {@code #}. */
     List<String> effects() {
         return switch (kind) {
-            case COMMAND, STEP, SLOW_STEP ->
+            case COMMAND, STEP, SLOW_STEP, LIMITED_STEP, RACED_STEP ->
                 items.stream().map(item -> number + item).toList();
-            case ALL -> items.stream().map(item -> number + "#" + item).toList();
+            case ALL, PARALLEL_STEPS ->
+                items.stream().map(item -> number + "#" + item).toList();
             case FOR_EACH, COLLECT ->
                 items.stream()
                         .flatMap(item -> Interpreter.SHELF.stream().map(jar -> number + item + "#" + jar))

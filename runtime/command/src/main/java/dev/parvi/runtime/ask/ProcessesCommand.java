@@ -156,7 +156,9 @@ public final class ProcessesCommand implements Callable<Integer> {
                     ROW,
                     process.getEntity(),
                     process.hasStartedAt() ? TextFormats.age(process.getStartedAt(), Instant.now()) : "",
-                    process.getDetail().replaceAll("\\p{Cntrl}+", " "));
+                    (process.getDetail() + "  " + process.getCustomStatus())
+                            .strip()
+                            .replaceAll("\\p{Cntrl}+", " "));
         out.flush();
     }
 

@@ -4,6 +4,7 @@ import dev.parvi.runtime.ConfigLayers;
 import dev.parvi.runtime.ask.CheckCommand;
 import dev.parvi.runtime.ask.ConsumersCommand;
 import dev.parvi.runtime.ask.ExplainCommand;
+import dev.parvi.runtime.ask.LimitsCommand;
 import dev.parvi.runtime.ask.ProcessesCommand;
 import dev.parvi.runtime.ask.RetentionCommand;
 import dev.parvi.runtime.ask.TopCommand;
@@ -58,6 +59,7 @@ import picocli.CommandLine.ParseResult;
             ExplainCommand.class,
             TopCommand.class,
             ProcessesCommand.class,
+            LimitsCommand.class,
             ConsumersCommand.class,
             RetentionCommand.class,
             HistoryCommand.class,

@@ -1,0 +1,159 @@
+package dev.parvi.core.process;
+
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.StepFailed;
+import dev.parvi.process.Task;
+import dev.parvi.protobuf.HoldReason;
+import dev.parvi.protobuf.ProcessCall;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The tasks that a function has started in this replay, as it sees them. */
+final class StartedTasks {
+    /** Their list must fit into a message between nodes. */
+    private static final int PENDING_MAX = 1_000;
+
+    private final FunctionGuard guard;
+    private final CallJournal journal;
+    private final TaskWaits waits;
+    private final Runnable enter;
+
+    /** The tasks that are neither joined nor cancelled. */
+    private final Set<Handle<?>> untaken = new LinkedHashSet<>();
+
+    /** What differs between a step and a child. */
+    interface Work<T> {
+        int place();
+
+        /** Returns the result of a step whose wait is over, or waits for the result of a child. */
+        T result(boolean mayBeCancelled);
+
+        default void undo() {}
+    }
+
+    /** @param enter throws unless the current thread may wait */
+    StartedTasks(TurnRunner.Scope scope, Runnable enter) {
+        this.guard = scope.guard();
+        this.journal = scope.journal();
+        this.waits = new TaskWaits(scope);
+        this.enter = enter;
+    }
+
+    <T> Task<T> add(Supplier<Work<T>> start) {
+        if (untaken.size() >= PENDING_MAX
+                && untaken.stream().filter(task -> !task.isOver).count() >= PENDING_MAX)
+            throw guard.hold(new Withheld(
+                    HoldReason.LIMIT_REACHED,
+                    "a process may have 1,000 tasks at once; wait for some with all, and then start the next"));
+        var task = new Handle<>(start.get());
+        untaken.add(task);
+        return task;
+    }
+
+    <R> List<R> all(List<? extends Task<? extends R>> tasks) {
+        var own = tasks.stream().<Handle<?>>map(this::own).toList();
+        awaitSteps(own);
+        var results = new ArrayList<R>();
+        RuntimeException first = null;
+        for (var task : tasks)
+            try {
+                results.add(task.join());
+            } catch (Rejection | StepFailed failure) {
+                first = first == null ? failure : journal.blame(first, journal.sourcesOf(failure));
+            }
+        if (first != null) throw first;
+        return results;
+    }
+
+    /** Returns the wait that is over, as {@link TaskWaits#first} does. */
+    ProcessCall first(List<Task<?>> tasks, Set<String> signals, Instant until) {
+        var own = tasks.stream().<Handle<?>>map(this::own).distinct().toList();
+        var over = waits.first(own.stream().map(task -> task.work.place()).toList(), signals, until);
+        for (var task : own) {
+            task.isOver |= hasWon(task, over);
+            task.hasLost = !task.isOver;
+        }
+        return over;
+    }
+
+    boolean hasWon(Task<?> task, ProcessCall first) {
+        return first.getJoin().hasWinner()
+                && first.getJoin().getWinner() == own(task).work.place();
+    }
+
+    /** Ends the tasks of a function or compensation that has returned. */
+    void finish() {
+        var own = untaken.stream().filter(task -> task.part == journal.part()).toList();
+        cancel(own.stream().filter(task -> task.hasLost).toList());
+        this.<Object>all(own.stream().filter(task -> !task.hasLost).toList());
+        // Forced code may no longer start some of the recorded ones.
+        waits.stop(call -> call.getPart() <= journal.part());
+    }
+
+    private void awaitSteps(List<Handle<?>> tasks) {
+        waits.all(tasks.stream()
+                .filter(task -> !task.isOver && task.part == journal.part())
+                .map(task -> task.work.place())
+                .filter(place -> waits.callAt(place).getKind() == ProcessCall.Kind.STEP)
+                .toList());
+        tasks.forEach(task -> task.isOver = true);
+    }
+
+    private void cancel(List<Handle<?>> tasks) {
+        var places = tasks.stream().map(task -> task.work.place()).collect(Collectors.toSet());
+        waits.stop(call -> places.contains(call.getPlace()));
+        for (var task : tasks) {
+            task.isOver = true;
+            task.isCancelled = true;
+            untaken.remove(task);
+            task.work.undo();
+        }
+    }
+
+    private Handle<?> own(Task<?> task) {
+        if (task instanceof Handle<?> handle && handle.owner() == this) return handle;
+        throw guard.misuse("a task is from another process or replay; keep tasks in local variables");
+    }
+
+    private final class Handle<T> implements Task<T> {
+        private final Work<T> work;
+        private final int part = journal.part();
+        private boolean isOver;
+        private boolean isCancelled;
+        private boolean hasLost;
+
+        Handle(Work<T> work) {
+            this.work = work;
+        }
+
+        StartedTasks owner() {
+            return StartedTasks.this;
+        }
+
+        @Override
+        public T join() {
+            enter.run();
+            awaitSteps(List.of(this));
+            untaken.remove(this);
+            return work.result(isCancelled || part < journal.part());
+        }
+
+        @Override
+        public boolean cancel() {
+            enter.run();
+            StartedTasks.this.cancel(List.of(this));
+            try {
+                work.result(true);
+                return false;
+            } catch (Rejection | StepFailed unsuccessful) {
+                return true;
+            }
+        }
+    }
+}

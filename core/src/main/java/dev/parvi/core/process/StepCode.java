@@ -1,0 +1,162 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.ByteString;
+import dev.parvi.core.delivery.Activity;
+import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.entity.Rejection;
+import dev.parvi.entity.ResultValues;
+import dev.parvi.entity.RetryAfter;
+import dev.parvi.entity.StepFailed;
+import dev.parvi.entity.loading.ContextLoader;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessReport;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt of the code of a step, in a turn or as a task. Turns what the code does into a report. Thread-safe. */
+final class StepCode {
+    private static final int REASON_LENGTH_MAX = 500;
+
+    private final TurnRunner.Scope scope;
+    private final TurnHost host;
+    private final ProcessCall call;
+    private final ProcessSteps.Request<?> step;
+    private final StepProgress progress;
+    private final boolean isJournaled;
+    private volatile @Nullable Throwable thrown;
+
+    StepCode(TurnRunner.Scope scope, ProcessCall call, ProcessSteps.Request<?> step) {
+        this.scope = scope;
+        this.host = scope.start().host();
+        this.call = call;
+        this.step = step;
+        this.progress = new StepProgress(scope.start(), call);
+        this.isJournaled = scope.start().state().getJournaled();
+    }
+
+    ProcessSteps.Request<?> step() {
+        return step;
+    }
+
+    StepProgress progress() {
+        return progress;
+    }
+
+    /** Runs the code on this thread, and returns its outcome. Throws what is no attempt: an error, an interruption, or a result that cannot be stored. */
+    ProcessCall run() throws InterruptedException {
+        Object returned;
+        try (var ignored = ContextLoader.of(scope.start().process().getClass())) {
+            returned = scope.guard()
+                    .inStep(progress, () -> step.code().run(scope.keys().ofStep(call)));
+        } catch (InterruptedException stopped) {
+            throw stopped;
+        } catch (Exception failure) {
+            var cause = Failures.cause(failure);
+            thrown = cause;
+            if (isJournaled
+                    && cause instanceof Rejection rejection
+                    && rejection.code().isForAuthors())
+                return Calls.rejected(ProcessCall.newBuilder(), rejection)
+                        .setRejects(true)
+                        .build();
+            return cause instanceof StepFailed
+                    ? failed(String.valueOf(cause.getMessage()), true)
+                    : failed(cause.toString(), false);
+        }
+        var outcome = ProcessCall.newBuilder();
+        if (!isJournaled)
+            return outcome.setValue(ResultValues.encodeResult(step.type() == void.class ? true : returned))
+                    .build();
+        return outcome.setValue(
+                        step.type() == void.class || step.type() == Void.class
+                                ? ByteString.EMPTY
+                                : StepResults.encode(call, returned, step.type()))
+                .build();
+    }
+
+    static ProcessCall timedOut(Duration timeout) {
+        return failed("java.util.concurrent.TimeoutException: no result within " + timeout.toMillis() + " ms", false);
+    }
+
+    /** Only a failure that allows no further attempt has a code. The reason is encoded at once, so that a replay gets the same text. */
+    private static ProcessCall failed(String reason, boolean isFinal) {
+        var call = ProcessCall.newBuilder();
+        call.getRejectionBuilder()
+                .setCode(isFinal ? Rejection.Code.FAILED_PRECONDITION.name() : "")
+                .setMessageBytes(
+                        ByteString.copyFromUtf8(reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX))));
+        return call.build();
+    }
+
+    /** Returns the pause that the code has asked for. A turn in the earlier form has no record of it, so its repetition would differ. */
+    Optional<Duration> retryAfter() {
+        return isJournaled && thrown instanceof RetryAfter later
+                ? Optional.of(host.withJitter(later.pause()))
+                : Optional.empty();
+    }
+
+    /** Decides whether another attempt follows, and when. Logs a failure. */
+    ProcessReport.Builder end(ProcessCall outcome) {
+        var report = TaskCommands.reportOn(scope.start().state(), call)
+                .setKind(ProcessReport.Kind.ENDED)
+                .setProgress(progress.end());
+        if (!outcome.hasRejection() || outcome.getRejects()) return report.setOutcome(outcome);
+        var asked = retryAfter();
+        if (asked.isPresent())
+            return report.setKind(ProcessReport.Kind.INTERRUPTED)
+                    .setPauseMillis(asked.get().toMillis());
+        var number = call.getAttempts() + 1;
+        var isLast = number >= step.retry().attempts()
+                || !outcome.getRejection().getCode().isEmpty();
+        host.observer()
+                .onAttemptFailed(
+                        this + " has failed, and " + (isLast ? "was the last" : "another follows") + ": "
+                                + outcome.getRejection().getMessage(),
+                        number == 1 || isLast ? thrown : null,
+                        isLast);
+        return isLast ? report.setOutcome(outcome) : report.setPauseMillis(pause().toMillis());
+    }
+
+    /** A pause is up to a quarter shorter, so that the processes which one outage has hit do not return together. */
+    Duration pause() {
+        var number = call.getAttempts() + 1;
+        var pause = RetryPolicy.pause(
+                number, step.retry().firstPause(), step.retry().longestPause());
+        return host.isStrict() || !isJournaled
+                ? pause
+                : pause.minus(pause.multipliedBy(scope.keys()
+                                        .random(scope.keys().ofStep(call) + number)
+                                        .getAsInt()
+                                & 0xff)
+                        .dividedBy(1_024));
+    }
+
+    /** Reports a result that has come after the end of its attempt. Completes with the revision of the process, or with 0 if it was too late. */
+    CompletableFuture<Long> reportLate(ProcessCall result, Activity activity) {
+        var report = TaskCommands.reportOn(scope.start().state(), call)
+                .setKind(ProcessReport.Kind.ENDED)
+                .setOutcome(result);
+        return TaskCommands.send(
+                        host, scope.start().own(".Attempt", report.build()).withTrace(activity.traceparent()))
+                .thenApply(revision -> {
+                    if (revision == 0)
+                        host.observer()
+                                .onAttemptFailed(
+                                        this
+                                                + " has succeeded, but only after the process had gone on without its result",
+                                        null,
+                                        true);
+                    return revision;
+                });
+    }
+
+    @Override
+    public String toString() {
+        return "attempt " + (call.getAttempts() + 1) + " of " + Calls.describe(call) + " of "
+                + scope.start().entity() + " with the key " + scope.keys().ofStep(call);
+    }
+}

@@ -1,0 +1,63 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Value;
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.ResultValues;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.protobuf.ProcessCall;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes and reads the results of steps and fan-outs. */
+final class StepResults {
+    /** A message is stored in Base64. */
+    private static final int RESULT_BYTES_MAX = (256 << 10) / 3 * 4 + 4_096;
+
+    private StepResults() {}
+
+    static <T> Class<T> supported(Class<T> type) {
+        ResultValues.requireSupported(type);
+        return type;
+    }
+
+    /** Returns a stored result, or holds the process if it does not fit the type. */
+    @SuppressWarnings({"unchecked", "NullAway"})
+    static <T> T read(FunctionGuard guard, ProcessCall call, ByteString value, Class<T> type) {
+        try {
+            return (T) decode(value, type);
+        } catch (IllegalArgumentException unfit) {
+            throw guard.differ(
+                    "it cannot read the result of " + Calls.describe(call) + ", because " + unfit.getMessage());
+        }
+    }
+
+    private static @Nullable Object decode(ByteString value, Class<?> type) {
+        if (type == void.class || type == Void.class) return null;
+        if (value.isEmpty()) throw new IllegalArgumentException("it has had no result");
+        return ResultValues.decode(Calls.parse(Value.getDefaultInstance(), value), type);
+    }
+
+    static boolean isReadable(ProcessCall call, Class<?> type) {
+        try {
+            if (call.hasValue()) decode(call.getValue(), type);
+            return true;
+        } catch (IllegalArgumentException unfit) {
+            return false;
+        }
+    }
+
+    /** Throws {@link Withheld} unless the result can be stored and read back. */
+    static ByteString encode(ProcessCall call, @Nullable Object result, Class<?> type) {
+        try {
+            var value = ResultValues.encodeResult(result);
+            if (value.size() > RESULT_BYTES_MAX)
+                throw new IllegalArgumentException(
+                        "its result has more than 256 KiB; return only what later calls need");
+            decode(value, type);
+            return value;
+        } catch (RuntimeException unfit) {
+            throw Withheld.unstorable(Calls.describe(call), Objects.toString(unfit.getMessage(), unfit.toString()));
+        }
+    }
+}

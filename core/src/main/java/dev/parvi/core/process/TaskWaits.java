@@ -1,0 +1,118 @@
+package dev.parvi.core.process;
+
+import dev.parvi.core.positions.Withheld;
+import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.Tasks;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessJoin;
+import dev.parvi.protobuf.ProcessWait;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The waits of a function for its tasks. The function reads the outcome of a task only after a wait has closed it, so each replay reads the same. */
+final class TaskWaits {
+    private final TurnRunner.Scope scope;
+    private final CallJournal journal;
+
+    TaskWaits(TurnRunner.Scope scope) {
+        this.scope = scope;
+        this.journal = scope.journal();
+    }
+
+    ProcessCall callAt(int place) {
+        return journal.calls().all().get(place);
+    }
+
+    /** Returns when these steps have ended. */
+    void all(List<Integer> places) {
+        var tasks = places.stream()
+                .filter(place -> callAt(place).hasTask())
+                .sorted()
+                .distinct()
+                .toList();
+        if (!tasks.isEmpty())
+            await(describe(tasks, " and "), ProcessJoin.newBuilder().addAllMembers(tasks), ProcessWait.newBuilder());
+    }
+
+    /** Returns the wait with its winner, with its signal, or with neither after the time. */
+    ProcessCall first(List<Integer> places, Set<String> signals, Instant until) {
+        var join = ProcessJoin.newBuilder()
+                .setMode(ProcessJoin.Mode.FIRST)
+                .addAllMembers(places)
+                .addAllSignals(signals)
+                .setTimed(!until.equals(Instant.MAX));
+        var wait = ProcessWait.newBuilder();
+        if (join.getTimed()) wait.setUntil(Calls.timestamp(until));
+        return await(
+                describe(places, Calls.OR)
+                        + (signals.isEmpty() ? "" : " or the signal " + String.join(Calls.OR, signals)),
+                join,
+                wait);
+    }
+
+    private ProcessCall await(String name, ProcessJoin.Builder join, ProcessWait.Builder wait) {
+        var asked = journal.call(ProcessCall.Kind.TASKS, name).setJoin(join);
+        asked.setDigest(OutcomeRecords.digest(
+                wait.clone().setCall(ProcessCall.newBuilder().setJoin(join)).build()));
+        var over = journal.repeat(asked);
+        if (over != null && over.getCancelled()) throw journal.endPart();
+        if (over != null) return over;
+        journal.begin(asked, true);
+        throw endTurn(wait.setCall(asked));
+    }
+
+    /** Returns the call of a step whose wait is over. It waits again if an operator lets the step run again. */
+    ProcessCall closed(int place) {
+        if (!Tasks.isPendingStep(callAt(place))) return callAt(place);
+        if (!journal.mayResume()) throw journal.endPart();
+        throw endTurn(unrecorded(ProcessJoin.Mode.ALL, List.of(place)));
+    }
+
+    /** Returns when none of these tasks runs. */
+    void stop(Predicate<ProcessCall> which) {
+        var wait = stopping(which);
+        if (wait.isEmpty()) return;
+        if (!journal.mayResume()) throw journal.endPart();
+        journal.requireMet(wait.get().getCall().getName());
+        throw journal.await(wait.get());
+    }
+
+    /** Returns the wait that cancels these tasks, unless all have ended. */
+    Optional<ProcessWait.Builder> stopping(Predicate<ProcessCall> which) {
+        var places = Tasks.pending(journal.calls().all())
+                .filter(which)
+                .map(ProcessCall::getPlace)
+                .toList();
+        return places.isEmpty() ? Optional.empty() : Optional.of(unrecorded(ProcessJoin.Mode.STOP, places));
+    }
+
+    private ProcessWait.Builder unrecorded(ProcessJoin.Mode mode, List<Integer> places) {
+        var name = (mode == ProcessJoin.Mode.STOP ? "the cancellation of " : "") + describe(places, " and ");
+        return ProcessWait.newBuilder()
+                .setCall(journal.call(ProcessCall.Kind.TASKS, name)
+                        .setJoin(ProcessJoin.newBuilder()
+                                .setMode(mode)
+                                .addAllMembers(places)
+                                .setUnrecorded(true)));
+    }
+
+    private Stop endTurn(ProcessWait.Builder wait) {
+        var start = scope.start();
+        for (int place : wait.getCall().getJoin().getMembersList()) {
+            var fault = callAt(place).getTask().getFault();
+            if (Tasks.hasFault(start.state(), callAt(place), start.host().tick().millis()))
+                return scope.guard().hold(new Withheld(fault.getReason(), fault.getFinalMessage()));
+        }
+        wait.getCallBuilder().setPlace(journal.calls().all().size());
+        return journal.await(wait);
+    }
+
+    private String describe(List<Integer> places, String conjunction) {
+        return Calls.describe(callAt(places.get(0)))
+                + (places.size() == 1 ? "" : conjunction + (places.size() - 1) + " more");
+    }
+}

@@ -1,0 +1,315 @@
+package dev.parvi.core.process;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.parvi.core.delivery.PastStates;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.logs.LogPages;
+import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.RetryPolicy;
+import dev.parvi.core.timers.CommandEnvelopes;
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.util.EntityName;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Futures;
+import dev.parvi.entity.util.ShownRevision;
+import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.Tasks;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessProgress;
+import dev.parvi.protobuf.ProcessState;
+import dev.parvi.protobuf.ProcessTurn;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tasks of the processes of one worker. It asks a process for them whenever they may have changed, and keeps a {@link TaskAttempt} for each. The
+ * timer of a wait says whether its process has tasks, so the next worker finds them there.
+ *
+ * <p>The public methods are thread-safe. All others run as tasks of {@link TurnHost#after}.
+ */
+public final class WorkerTasks implements Executor {
+    private static final int PAGE = 500;
+
+    /** A search loads this many processes at a time. */
+    private static final int RECOVERED_AT_ONCE = 16;
+
+    /** An attempt that outlives its worker gets no events, and asks this often whether it is cancelled. */
+    private static final Duration ASKED_EVERY = Duration.ofSeconds(1);
+
+    private final TurnHost host;
+    private final DurableProcess<?, ?> process;
+    private final Map<String, Entry> byProcess = new LinkedHashMap<>();
+
+    /** The number of entries, searches and tasks that have not ended. */
+    private final AtomicInteger open = new AtomicInteger();
+
+    private volatile boolean isStopped;
+    private volatile boolean hasLeftTasks;
+    private boolean isSuspended = true;
+    private int searches;
+
+    private static final class Entry {
+        final Map<Integer, TaskAttempt> byPlace = new TreeMap<>();
+
+        /** No earlier answer of the process counts. */
+        long revision;
+
+        boolean isReading;
+
+        /** Completes after the next read that begins. */
+        @Nullable
+        CompletableFuture<Void> next;
+    }
+
+    private WorkerTasks(TurnHost host, DurableProcess<?, ?> process) {
+        this.host = host;
+        this.process = process;
+    }
+
+    /** Returns nothing unless the consumer is the worker of a process type. */
+    public static Optional<WorkerTasks> of(EventConsumer<?> consumer, WorkerHost host) {
+        return host instanceof TurnHost turns
+                ? turns.process(consumer.type().name())
+                        .filter(process -> process.name().equals(consumer.name()))
+                        .map(process -> new WorkerTasks(turns, process))
+                : Optional.empty();
+    }
+
+    /** Takes an event before its delivery. A checkpoint may stand for the event of a wait. */
+    public void onEvent(Logs.Entry entry) {
+        var event = StoredCalls.eventIn(entry);
+        if (Tasks.mayBeQueuedBy(event) || event.hasForgotten()) onChanged(entry.log(), entry.shownRevision());
+        else if (Tasks.mayBeEndedBy(event) && isBusy())
+            execute(() -> {
+                if (byProcess.containsKey(entry.log())) onChanged(entry.log(), entry.shownRevision());
+            });
+    }
+
+    public void onChanged(String entity, long revision) {
+        execute(() -> {
+            var known = byProcess.get(entity);
+            if (known == null || known.revision != revision) {
+                var unused = refresh(entity, revision);
+            }
+        });
+    }
+
+    /** Continues after the worker has read its position, which another worker may have moved. */
+    public void resume(String owner, boolean mayHaveTasks) {
+        execute(() -> {
+            isSuspended = false;
+            refreshClaimed();
+            if (mayHaveTasks) search(owner, null, ++searches);
+        });
+    }
+
+    /** Begins no more attempts until {@link #resume}. */
+    public void suspend() {
+        execute(() -> {
+            isSuspended = true;
+            searches++;
+            hasLeftTasks |= isStopped && !byProcess.isEmpty();
+            for (var entity : List.copyOf(byProcess.keySet())) {
+                var entry = Objects.requireNonNull(byProcess.get(entity));
+                entry.byPlace.values().removeIf(attempt -> !attempt.withdraw());
+                removeIfDone(entity, entry);
+            }
+        });
+    }
+
+    /** Leaves the steps that have not begun to the next worker. */
+    public void stop() {
+        if (isStopped) return;
+        isStopped = true;
+        suspend();
+        host.after(ASKED_EVERY, this::poll);
+    }
+
+    private void poll() {
+        refreshClaimed();
+        if (isBusy()) host.after(ASKED_EVERY, this::poll);
+    }
+
+    public boolean isBusy() {
+        return open.get() > 0;
+    }
+
+    /** Returns whether the events so far have left no task. */
+    public boolean isComplete() {
+        return !isBusy() && !hasLeftTasks;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        open.incrementAndGet();
+        host.after(Duration.ZERO, () -> {
+            try {
+                task.run();
+            } finally {
+                open.decrementAndGet();
+            }
+        });
+    }
+
+    private void search(String owner, Schedule.@Nullable Timer after, int number) {
+        if (number != searches || isStopped) {
+            hasLeftTasks |= isStopped;
+            return;
+        }
+        open.incrementAndGet();
+        var unused = host.store()
+                .schedule()
+                .peek(owner, after, PAGE)
+                .thenComposeAsync(
+                        page -> recover(page.stream()
+                                        .filter(WorkerTasks::hasTasks)
+                                        .iterator())
+                                .thenApply(done -> page),
+                        this)
+                .whenComplete((page, failure) ->
+                        host.after(failure == null ? Duration.ZERO : TaskCommands.FAILURE_PAUSE, () -> {
+                            if (failure != null) {
+                                host.observer()
+                                        .warn("repeats its search for steps that wait: " + Failures.cause(failure));
+                                search(owner, after, number);
+                            } else if (page.size() == PAGE) search(owner, page.get(PAGE - 1), number);
+                            open.decrementAndGet();
+                        }));
+    }
+
+    private CompletableFuture<Void> recover(Iterator<Schedule.Timer> timers) {
+        var reads = new ArrayList<CompletableFuture<Void>>();
+        while (timers.hasNext() && reads.size() < RECOVERED_AT_ONCE) {
+            var timer = timers.next();
+            var known = byProcess.get(timer.entity());
+            if (known == null || new ShownRevision(known.revision).place() < timer.revision())
+                reads.add(refresh(timer.entity(), timer.revision()));
+        }
+        if (reads.isEmpty()) return Futures.done();
+        // A process that does not answer must not keep the others waiting.
+        var read = CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new));
+        return read.thenRun(host.after(ASKED_EVERY, () -> read.complete(null)))
+                .thenComposeAsync(done -> recover(timers), this);
+    }
+
+    private static boolean hasTasks(Schedule.Timer timer) {
+        try {
+            var command = CommandEnvelopes.in(timer);
+            return command.getMethod().equals(".Wake")
+                    && ProcessTurn.parseFrom(command.getPayload()).getHasTasks();
+        } catch (InvalidProtocolBufferException damaged) {
+            return true;
+        }
+    }
+
+    private void refreshClaimed() {
+        byProcess.forEach((entity, entry) -> {
+            if (entry.byPlace.values().stream().anyMatch(TaskAttempt::isClaimed)) {
+                var unused = refresh(entity, 0);
+            }
+        });
+    }
+
+    /** Completes when the attempts of a process fit its state from this revision on. */
+    CompletableFuture<Void> refresh(String entity, long revision) {
+        if (!byProcess.containsKey(entity)) open.incrementAndGet();
+        var entry = byProcess.computeIfAbsent(entity, first -> new Entry());
+        entry.revision = Math.max(entry.revision, revision);
+        var done = entry.next == null ? new CompletableFuture<Void>() : entry.next;
+        entry.next = null;
+        if (entry.isReading) entry.next = done;
+        else read(entity, entry, done);
+        return done;
+    }
+
+    private void read(String entity, Entry entry, CompletableFuture<Void> done) {
+        entry.isReading = true;
+        if (host.isEnding()) return;
+        var unused = CommandRetries.ask(host, command(entity, ".Progress", Empty.getDefaultInstance()), entry.revision)
+                .whenCompleteAsync(
+                        (outcome, failure) -> {
+                            if (failure != null) {
+                                host.observer()
+                                        .warn("repeats its request for the steps of " + entity + ": "
+                                                + Failures.cause(failure));
+                                // A failover of the database may have lost that revision.
+                                entry.revision = 0;
+                                host.after(TaskCommands.FAILURE_PAUSE, () -> read(entity, entry, done));
+                                return;
+                            }
+                            var answer = outcome instanceof CommandOutcome.Completed reply
+                                    ? reply
+                                    : new CommandOutcome.Completed(0, ProcessProgress.getDefaultInstance(), false);
+                            entry.revision = Math.max(entry.revision, answer.revision());
+                            entry.isReading = false;
+                            apply(entity, entry, (ProcessProgress) answer.reply());
+                            done.complete(null);
+                            if (entry.next != null) {
+                                var unusedAgain = refresh(entity, 0);
+                            }
+                            removeIfDone(entity, entry);
+                        },
+                        this);
+    }
+
+    private void apply(String entity, Entry entry, ProcessProgress progress) {
+        var listed = progress.getTasksList().stream().collect(Collectors.toMap(ProcessCall::getPlace, step -> step));
+        entry.byPlace
+                .entrySet()
+                .removeIf(each -> !each.getValue().update(progress.getRuns(), listed.get(each.getKey())));
+        if (isStopped || isSuspended) hasLeftTasks |= isStopped && !listed.isEmpty();
+        else
+            for (var step : progress.getTasksList())
+                entry.byPlace.computeIfAbsent(step.getPlace(), place -> new TaskAttempt(this, entity, progress, step));
+    }
+
+    private void removeIfDone(String entity, Entry entry) {
+        if (entry.byPlace.isEmpty() && !entry.isReading && byProcess.remove(entity, entry)) open.decrementAndGet();
+    }
+
+    /** Takes the end of an attempt. After a rejected report, a pause keeps an outdated owner from being asked without end. */
+    void onOver(String entity, int place, long revision) {
+        host.after(revision == 0 ? RetryPolicy.pause(1) : Duration.ZERO, () -> {
+            Objects.requireNonNull(byProcess.get(entity)).byPlace.remove(place);
+            var unused = refresh(entity, revision);
+        });
+    }
+
+    /** Returns what a replay of this revision starts from. Thread-safe, and blocks. */
+    TurnRunner.Start startAt(String entity, long revision) {
+        var place = new ShownRevision(revision).place();
+        var event =
+                host.await(LogPages.first(host.store(), entity, place, place)).orElseThrow();
+        return new TurnRunner.Start(host, process, event, (ProcessState) new PastStates(host).after(event), false);
+    }
+
+    EntityCommand command(String entity, String method, Message request) {
+        return Calls.own(process.type(), EntityName.parse(entity).id(), method, request);
+    }
+
+    TurnHost host() {
+        return host;
+    }
+
+    DurableProcess<?, ?> process() {
+        return process;
+    }
+}

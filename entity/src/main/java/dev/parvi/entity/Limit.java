@@ -1,0 +1,113 @@
+package dev.parvi.entity;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/**
+ * How many attempts of steps the whole cluster may make, at once and in a time. All steps of processes and consumers that have a limit of the same
+ * name share it. Immutable.
+ *
+ * <pre>{@code
+ * static final Limit PROVIDER = Limit.named("provider").atOnce(5).perSecond(20);
+ *
+ * process.step("charge", invoice, Retry.forever().limitedBy(PROVIDER.forKey(tenant)), key -> ...);  // right
+ * process.step("charge", invoice, Retry.forever().limitedBy(Limit.named(tenant)), key -> ...);      // wrong
+ * }</pre>
+ *
+ * The methods throw {@link IllegalArgumentException} for a value outside of its range.
+ */
+public final class Limit {
+    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
+    private static final int COUNT_MAX = 1_000_000;
+
+    private final String name;
+    private final int atOnce;
+    private final int starts;
+    private final Duration period;
+    private final String key;
+    private final boolean isUrgent;
+
+    private Limit(String name, int atOnce, int starts, Duration period, String key, boolean isUrgent) {
+        this.name = name;
+        this.atOnce = atOnce;
+        this.starts = starts;
+        this.period = period;
+        this.key = key;
+        this.isUrgent = isUrgent;
+    }
+
+    /** Returns a limit without numbers. Operators see, set and pause it by this name. */
+    public static Limit named(String name) {
+        if (!NAME.matcher(name).matches())
+            throw new IllegalArgumentException(
+                    "name: must have up to 63 lower-case letters, digits and hyphens, and begin with a letter, not \""
+                            + name + "\"");
+        return new Limit(name, 0, 0, Duration.ZERO, "", false);
+    }
+
+    /** Returns a limit under which this many attempts run at once. An attempt counts until its code returns, also after its time limit. */
+    public Limit atOnce(int attempts) {
+        return new Limit(name, inRange(attempts), starts, period, key, isUrgent);
+    }
+
+    public Limit perSecond(int attempts) {
+        return per(attempts, Duration.ofSeconds(1));
+    }
+
+    public Limit perMinute(int attempts) {
+        return per(attempts, Duration.ofMinutes(1));
+    }
+
+    /** Returns a limit under which this many attempts begin in any such period, evenly spread. A limit has only one rate. */
+    public Limit per(int attempts, Duration period) {
+        if (period.compareTo(Duration.ofMillis(1)) < 0 || period.compareTo(Duration.ofDays(1)) > 0)
+            throw new IllegalArgumentException("period: must be from 1 ms to a day, not " + period);
+        if (starts > 0)
+            throw new IllegalArgumentException(
+                    "the limit " + name + " has two rates; keep the lower one, because attempts are evenly spread");
+        return new Limit(name, atOnce, inRange(attempts), period, key, isUrgent);
+    }
+
+    /** Returns the same limit for a key, such as a tenant. The keys share its numbers and are served in turn, so the backlog of one delays no other. */
+    public Limit forKey(String key) {
+        return new Limit(name, atOnce, starts, period, Objects.requireNonNull(key, "key"), isUrgent);
+    }
+
+    /** Returns the same limit for a step that goes before all that are not urgent. */
+    public Limit urgent() {
+        return new Limit(name, atOnce, starts, period, key, true);
+    }
+
+    private static int inRange(int attempts) {
+        if (attempts < 1 || attempts > COUNT_MAX)
+            throw new IllegalArgumentException("attempts: must be from 1 to " + COUNT_MAX + ", not " + attempts);
+        return attempts;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** Returns how many attempts may run at once, or 0 for any number. */
+    public int runningMax() {
+        return atOnce;
+    }
+
+    /** Returns how many attempts may begin in the {@link #period}, or 0 for any number. */
+    public int startsMax() {
+        return starts;
+    }
+
+    public Duration period() {
+        return period;
+    }
+
+    public String key() {
+        return key;
+    }
+
+    public boolean isUrgent() {
+        return isUrgent;
+    }
+}

@@ -1,0 +1,157 @@
+package dev.parvi.process.journal;
+
+import com.google.protobuf.ByteString;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessState;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Answers questions about the tasks in the state of a process: the steps and children that run while it waits or does something else. */
+public final class Tasks {
+    /** The end of a pause that only an operator ends. */
+    static final long PARKED = Long.MAX_VALUE;
+
+    private Tasks() {}
+
+    /** Returns whether the call is a step whose task no wait has ended. */
+    public static boolean isPendingStep(ProcessCall call) {
+        return call.getKind() == ProcessCall.Kind.STEP
+                && call.hasTask()
+                && !call.getTask().getClosed();
+    }
+
+    /** Returns the tasks that a wait must still end. */
+    public static Stream<ProcessCall> pending(List<ProcessCall> calls) {
+        if (calls.stream().noneMatch(ProcessCall::hasTask)) return Stream.empty();
+        var joined = endedChildren(calls.stream());
+        return calls.stream().filter(call -> isPendingStep(call) || isRunningChild(call, joined));
+    }
+
+    /** Returns the children that the wait of the process needs and that have not reported their end, as TYPE/ID. */
+    public static List<String> awaitedChildren(ProcessState state) {
+        var ended = endedChildren(state);
+        return awaited(state)
+                .filter(call -> isRunningChild(call, ended))
+                .map(Calls::receiverOf)
+                .toList();
+    }
+
+    static Stream<ProcessCall> awaited(ProcessState state) {
+        return state.getWait().getCall().getJoin().getMembersList().stream()
+                .map(place -> state.getCalls(place).toBuilder().setPlace(place).build());
+    }
+
+    static Set<String> endedChildren(ProcessState state) {
+        return endedChildren(Stream.concat(state.getCallsList().stream(), state.getSignalsList().stream()));
+    }
+
+    private static Set<String> endedChildren(Stream<ProcessCall> calls) {
+        return calls.filter(call -> call.getKind() == ProcessCall.Kind.PROCESS)
+                .map(ProcessCall::getName)
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isRunningChild(ProcessCall call, Set<String> ended) {
+        return call.getAwaitsEnd()
+                && call.hasTask()
+                && call.hasValue()
+                && !call.getTask().getClosed()
+                && !ended.contains(Calls.receiverOf(call));
+    }
+
+    /** Returns whether the task has ended, or has stopped and gets no further attempt. */
+    static boolean isSettled(ProcessState state, ProcessCall call, Set<String> endedChildren) {
+        if (call.getKind() != ProcessCall.Kind.STEP)
+            return !call.hasValue() || call.getTask().getClosed() || endedChildren.contains(Calls.receiverOf(call));
+        return !Calls.isOpen(call) || isStopping(state, call) && !call.getTask().hasClaim();
+    }
+
+    static boolean isStopping(ProcessState state, ProcessCall call) {
+        return call.getTask().getStops() || state.getCancelRequested() && !call.getCompensates();
+    }
+
+    /** Returns whether a wait for this step holds the process. */
+    public static boolean hasFault(ProcessState state, ProcessCall call, long nowMillis) {
+        return call.getTask().hasFault()
+                && Calls.isOpen(call)
+                && call.getTask().getDueMillis() > nowMillis
+                && !isStopping(state, call);
+    }
+
+    static boolean needsAttempt(ProcessState state, ProcessCall call) {
+        return isPendingStep(call)
+                && Calls.isOpen(call)
+                && !call.getTask().hasClaim()
+                && call.getTask().getDueMillis() != PARKED
+                && !call.getOptional()
+                && !state.hasHold()
+                && !isStopping(state, call);
+    }
+
+    /** Returns the steps that need an attempt or have one, with no more than a worker needs. */
+    public static List<ProcessCall> forWorker(ProcessState state) {
+        return state.getCallsList().stream()
+                .filter(call -> call.getTask().hasClaim() || needsAttempt(state, call))
+                .map(call -> ProcessCall.newBuilder()
+                        .setPlace(call.getPlace())
+                        .setDigest(identityOf(call))
+                        .setTask(call.getTask().toBuilder().clearFault().setStops(isStopping(state, call)))
+                        .build())
+                .toList();
+    }
+
+    /** Tells a step from another one that has its place after a failover of the database. */
+    public static ByteString identityOf(ProcessCall step) {
+        return step.getDigest()
+                .concat(ByteString.copyFromUtf8(
+                        Integer.toHexString(step.getName().hashCode())));
+    }
+
+    /** Returns whether the event may give a step its first or next attempt. */
+    public static boolean mayBeQueuedBy(ProcessEvent event) {
+        return event.getWaiting().getHasTasks()
+                || event.getRecorded().getCallsList().stream().anyMatch(Tasks::isPendingStep);
+    }
+
+    /** Returns whether the event may end a step or its attempt. */
+    public static boolean mayBeEndedBy(ProcessEvent event) {
+        return event.hasCancelRequested()
+                || event.getContinued().getCall().getCancelled()
+                || event.hasAttempted() && !event.getAttempted().getTask().hasClaim();
+    }
+
+    /** Returns what the process waits for, with what its first unfinished step does. */
+    public static String describeWait(ProcessState state) {
+        var wait = state.getWait().getCall();
+        return wait.getName()
+                + awaited(state)
+                        .filter(Tasks::isPendingStep)
+                        .filter(Calls::isOpen)
+                        .findFirst()
+                        .map(step -> (wait.getName().equals(Calls.describe(step))
+                                        ? ": "
+                                        : "; " + Calls.describe(step) + ": ")
+                                + describeOpen(step))
+                        .orElse("");
+    }
+
+    /** Describes the state of a step without an outcome. */
+    public static String describeOpen(ProcessCall step) {
+        var task = step.getTask();
+        return "attempt " + (step.getAttempts() + 1)
+                + (task.hasClaim()
+                        ? " runs or is among the next"
+                        : task.getDueMillis() > 0 ? " follows after a pause" : " is queued")
+                + (task.hasLimit() ? " in the limit " + task.getLimit().getName() : "")
+                + describeProgress(step);
+    }
+
+    public static String describeProgress(ProcessCall step) {
+        return step.getProgress().isEmpty()
+                ? ""
+                : ", at \"" + step.getProgress().replaceAll("\\p{Cc}", " ") + "\"";
+    }
+}
