@@ -49,7 +49,7 @@ class MetricsReferenceTest {
             consumer.onHandled();
             consumer.onTimer(1);
             consumer.onStepRetried();
-new LimitMetrics("provider").show(1, 1, Duration.ZERO, false);
+            new LimitMetrics("provider").show(1, 1, Duration.ZERO, false);
             ConsumerMetrics.showAge("wire", 1);
             consumer.showHeld("0-3", 1);
             consumer.showStopped("0-3", false);

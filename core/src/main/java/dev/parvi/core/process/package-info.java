@@ -26,6 +26,13 @@
  * entity alone decides how a wait ends ({@code ProcessWaits}). Its event <b>continued</b> has the signal, the timeout or the cancellation, and begins a turn.
  * After {@code continueWith}, it has a new request instead, and empties the journal.
  *
+ * <h2>Tasks</h2>
+ *
+ * <p>A step with a limit or a long time limit is a <i>task</i>, as is one from {@code startStep}. Its turn only records it, and ends with a wait
+ * ({@code TaskWaits}). The worker's {@code WorkerTasks} queues it for its {@linkplain dev.parvi.core.limits limit}. A {@code TaskAttempt} then claims it,
+ * replays the function up to its code, runs that, and reports the outcome. The entity stores each report as the event <b>attempted</b> ({@code
+ * TaskReports}). The function reads an outcome only after a wait has <i>closed</i> the task, so reports need not be ordered with turns.
+ *
  * <h2>Failures</h2>
  *
  * <p>A turn needs only a state and a client, so any node can run it. Each write names the number of records that its runner has seen, and the entity

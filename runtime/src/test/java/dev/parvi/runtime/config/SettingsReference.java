@@ -37,6 +37,7 @@ final class SettingsReference {
             "parvi.traces",
             "parvi.kafka",
             "parvi.webhooks",
+            "parvi.limits",
             "parvi.service",
             "parvi.console",
             "parvi.pekko-journal");
