@@ -129,7 +129,6 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
 
     private ProcessProgress progress(ProcessState state, CommandContext context) {
         var isOpen = state.getStatus() == Status.RUNNING && !state.hasWait();
-        var awaited = state.getWait().getCall();
         return ProcessProgress.newBuilder()
                 .setTurn(state.getTurn())
                 .setRecords(state.getRecords())
@@ -141,7 +140,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                 .setRuns(state.getRuns())
                 .setTimeMillis(context.time().toEpochMilli())
                 .setAbandons(!state.getJournaled() && state.getInterventionsCount() > 0)
-                .setChild(awaited.getKind() == Kind.PROCESS ? awaited.getName() : "")
+                .setChild(Tasks.blockingChild(state))
                 .build();
     }
 
@@ -164,6 +163,10 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
             info.setWaitsUntil(state.getWait().getUntil());
         for (var signal : state.getSignalsList())
             if (signal.getKind() == Kind.SIGNAL) info.addUnusedSignals(signal.getName());
+        Tasks.faulty(state)
+                .filter(step -> state.hasWait())
+                .ifPresent(step -> info.setHeld(step.getTask().getFault().getReason())
+                        .setWaitsFor(info.getWaitsFor() + ", while " + Calls.describe(step) + " is held"));
         if (state.hasCustomStatus())
             ProcessService.statusOf(type().service())
                     .ifPresent(message -> info.setCustomStatus(Any.pack(

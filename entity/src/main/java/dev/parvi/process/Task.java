@@ -11,7 +11,7 @@ public non-sealed interface Task<T> extends Awaitable {
     /**
      * Waits for the result.
      *
-     * @throws dev.parvi.entity.StepFailed if the step has given up, or was cancelled without a result
+     * @throws dev.parvi.entity.StepFailed if the step has given up, or {@link #cancel} has returned true
      * @throws dev.parvi.entity.Rejection if the step has thrown it, or the child has not completed
      */
     T join();
@@ -19,7 +19,7 @@ public non-sealed interface Task<T> extends Awaitable {
     /**
      * Cancels the task, and waits until it has stopped. The undo of a step then runs if the step has begun, even if it has succeeded.
      *
-     * @return false if the task has succeeded nevertheless. {@link #join} then returns its result
+     * @return false if the task has succeeded nevertheless, and has no undo. {@link #join} then returns its result
      */
     boolean cancel();
 }

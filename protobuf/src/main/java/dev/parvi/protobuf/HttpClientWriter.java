@@ -5,6 +5,7 @@ import static dev.parvi.protobuf.EntityModel.methodOf;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.compiler.PluginProtos.CodeGeneratorResponse;
+import dev.parvi.protobuf.schema.ProcessService;
 import dev.parvi.transcoding.Binding;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -90,8 +91,17 @@ final class HttpClientWriter {
                         "Returns a list of all entities of the type, to which conditions can be added. Sends no request.");
         java.open("public static " + java.name(CLIENT_PACKAGE, "EntityList") + "<"
                         + java.name("com.google.protobuf", "Empty") + "> list(" + parvi + " parvi)")
-                .line("return parvi.list(" + type + ");")
+                .line("return parvi.list(" + type + ")" + (entity.isProcess() ? packing() : "") + ";")
                 .close();
+    }
+
+    private String packing() {
+        var service = entity.service();
+        return Stream.concat(
+                        Stream.of(service.findMethodByName(ProcessService.RUN).getOutputType()),
+                        ProcessService.statusOf(service).stream())
+                .map(message -> java.name(ProtocNames.classOf(message)) + ".getDefaultInstance()")
+                .collect(Collectors.joining(", ", ".packing(", ")"));
     }
 
     private void writeRpc(MethodDescriptor method) {

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
+import dev.parvi.process.ProcessContext;
 import dev.parvi.process.Task;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessInfo.Status;
@@ -200,5 +201,86 @@ final class TaskTest extends ErrandFixture {
 
         assertThatThrownBy(() -> start("e")).hasMessageContaining("1,000 tasks");
         assertThat(log).isEmpty();
+    }
+
+    @Test
+    void a_cancellation_reaches_all_children_while_the_first_still_compensates() {
+        release(process -> {
+            if (process.id().equals("e")) process.all(List.of(child(process, "a"), child(process, "b")));
+            process.onFailure(() -> process.sleep(ofDays(1)));
+            process.sleep(ofHours(1));
+            process.step("charge", log::add);
+        });
+        start("e");
+        errands.cancel("e");
+        assertThat(errands.get("b").getCancelRequested()).isTrue();
+        entities.advance(ofDays(3));
+
+        assertThat(log).isEmpty();
+        assertThat(statusOf("e")).isEqualTo(Status.CANCELLED);
+    }
+
+    @Test
+    void a_cancellation_ends_tasks_that_wait_for_each_other() {
+        release(process -> process.first(child(process, process.id().equals("a") ? "b" : "a"), Errand.ON_NUDGE));
+        start("e");
+        errands.cancel("e");
+
+        assertThat(Stream.of("e", "a", "b").map(this::statusOf)).containsOnly(Status.CANCELLED);
+    }
+
+    @Test
+    void a_child_that_is_no_longer_a_task_differs() {
+        release(process -> {
+            if (process.id().equals("e")) child(process, "a");
+            Errand.nudge(process, ofDays(1));
+        });
+        start("e");
+        release(process -> {
+            ErrandClient.blocking(process).start("a", note("a", 0));
+            Errand.nudge(process, ofDays(1));
+        });
+
+        assertThatThrownBy(() -> errands.nudge("e", note("", 0))).hasMessageContaining("outside of startChild");
+    }
+
+    @Test
+    void cancel_returns_false_only_if_the_effect_stands() {
+        release(process -> {
+            var undone = process.startStep("charge", 1, PATIENT, key -> {}, step -> {});
+            var kept = process.startStep("mail", 1, PATIENT, key -> {});
+            process.sleep(ofHours(1));
+            var answers = undone.cancel() + " " + kept.cancel();
+            process.step("note", key -> log.add(answers));
+        });
+        start("e");
+        entities.advance(ofHours(1));
+
+        assertThat(log).containsExactly("true false");
+    }
+
+    @Test
+    void a_broken_task_shows_while_its_process_waits_for_a_signal_and_runs_after_a_release_with_a_marker() {
+        release(process -> {
+            process.startStep("mail", 1, PATIENT, key -> {
+                throw new NoClassDefFoundError();
+            });
+            Errand.nudge(process, ofDays(1));
+        });
+        start("e");
+        assertThat(errands.get("e").getHeld()).isEqualTo(HoldReason.CODE_FAILED);
+        release(process -> {
+            process.startStep("mail", 1, PATIENT, log::add);
+            if (process.isAfter("closed")) throw new StepFailed("closed");
+            Errand.nudge(process, ofDays(1));
+        });
+        entities.advance(ofMinutes(1));
+
+        assertThat(log).hasSize(1);
+        assertThat(errands.get("e").getHeld()).isEqualTo(HoldReason.HOLD_REASON_UNSPECIFIED);
+    }
+
+    private static Task<Note> child(ProcessContext process, String id) {
+        return process.startChild(() -> ErrandClient.of(process).run(id, note(id, 0)));
     }
 }

@@ -112,15 +112,17 @@ public final class LostSteps {
             for (var event : events)
                 for (var call : stepsIn(event)) {
                     var key = StoredCalls.keyOf(process, name, call);
-                    byKey.put(
-                            key,
-                            new Step(
-                                    StoredCalls.originAt(event).event().orElseThrow(),
-                                    call.getName(),
-                                    key,
-                                    StoredCalls.resultOf(call).orElse(null),
-                                    done.contains(key) ? Status.REPEATED : missing,
-                                    hasOtherKeys));
+                    if (call.hasTask() && call.getTask().getBegun() == 0) byKey.remove(key);
+                    else
+                        byKey.put(
+                                key,
+                                new Step(
+                                        StoredCalls.originAt(event).event().orElseThrow(),
+                                        call.getName(),
+                                        key,
+                                        StoredCalls.resultOf(call).orElse(null),
+                                        done.contains(key) ? Status.REPEATED : missing,
+                                        hasOtherKeys));
                 }
             steps.addAll(byKey.values());
         });
@@ -150,8 +152,7 @@ public final class LostSteps {
     private static List<ProcessCall> stepsIn(Logs.Entry event) {
         var stored = StoredCalls.eventIn(event);
         return Stream.concat(stored.getRecorded().getCallsList().stream(), Stream.of(stored.getAttempted()))
-                .filter(call -> call.getKind() == ProcessCall.Kind.STEP
-                        && (!call.hasTask() || call.getTask().getBegun() > 0))
+                .filter(call -> call.getKind() == ProcessCall.Kind.STEP)
                 .toList();
     }
 

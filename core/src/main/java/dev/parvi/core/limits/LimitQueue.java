@@ -98,6 +98,8 @@ final class LimitQueue {
     /** Returns the tickets that are now among the next. */
     List<Ticket> advance() {
         var taken = new ArrayList<Ticket>();
+        // A prepared step counts as begun if its node crashes.
+        if (isPaused || configured.getPaused()) return taken;
         for (var line : List.of(urgent, usual)) {
             var keys = new ArrayList<Integer>();
             for (var ticket : active.values())

@@ -57,10 +57,6 @@ public final class Limits {
                     + " different numbers, and the lowest count; declare it once, as a constant");
     }
 
-    public Ticket enqueue(LimitUse use, Ticket.Holder holder) {
-        return enqueue(use, host.millis(), holder);
-    }
-
     /** @param sinceMillis when the step has begun to wait, perhaps on another node */
     public synchronized Ticket enqueue(LimitUse use, long sinceMillis, Ticket.Holder holder) {
         var queue = queueOf(use.getName());

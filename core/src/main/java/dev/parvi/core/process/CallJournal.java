@@ -103,23 +103,12 @@ final class CallJournal {
         if (!start.wasForced() && !isAbandoned() && state.getJournaled() && !list().isNext(call))
             throw guard.differ("it leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
                     + ", or has its calls in another order");
-        var difference = differenceOf(call, asked);
+        var difference = CallDifferences.describe(call, asked);
         if (!difference.isEmpty() && !start.isForced() && !isAbandoned()) throw guard.differ(difference);
         list().meet(call);
-        if (!difference.isEmpty())
-            call = list().set(call.toBuilder().setDigest(asked.getDigest()).setCompensations(asked.getCompensations()));
+        if (!difference.isEmpty()) call = list().set(CallDifferences.accept(call, asked));
         if (!Calls.isOpen(call) || call.getKind() == Kind.STEP && call.hasTask()) pass(call);
         return call;
-    }
-
-    private static String differenceOf(ProcessCall recorded, ProcessCall.Builder asked) {
-        if (!recorded.getDigest().isEmpty() && !recorded.getDigest().equals(asked.getDigest()))
-            return "it waits for " + Calls.describe(recorded)
-                    + (recorded.hasJoin() ? " with other tasks or another time" : " with another time");
-        return recorded.getKind() != Kind.MARKER && asked.getCompensations() < recorded.getCompensations()
-                ? "it has " + asked.getCompensations() + " compensations instead of " + recorded.getCompensations()
-                        + " at " + Calls.describe(recorded)
-                : "";
     }
 
     private void pass(ProcessCall call) {
@@ -184,7 +173,7 @@ final class CallJournal {
 
     /** Returns whether earlier code may have passed the place at which the function is. */
     boolean isReplaying() {
-        if (calls.firstUnmet() != null || isClosed()) return true;
+        if (calls.firstUnmet() != null || isClosed() || state.hasWait()) return true;
         // The earlier form has no record of a cancelled wait, which may follow this place.
         assumesWait = isCancelled() && state.getName().isEmpty();
         return assumesWait;

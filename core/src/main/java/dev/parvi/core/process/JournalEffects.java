@@ -170,7 +170,7 @@ class JournalEffects implements TurnEffects {
         });
         var interrupt = host.runIsolated(() -> traced.run(() -> complete(returned, code::run)));
         var cancel = host.after(timeout, () -> {
-            if (ended.complete(Optional.empty())) interrupt.run();
+            if (ended.complete(Optional.empty())) code.interrupt(interrupt);
         });
         try {
             return host.await(ended);

@@ -114,7 +114,7 @@ final class ProcessSteps {
             // The wait for a task could not be recorded before later calls.
             if (asTask && call.getPlace() == journal.calls().all().size() - 1)
                 journal.close(Calls.reopened(call).clearOptional().setTask(taskOf(step, true)));
-            else attempt(call, step);
+            else attempt(Calls.reopened(call).build(), step);
         }
         return begun;
     }
@@ -141,7 +141,8 @@ final class ProcessSteps {
     private final class Begun<T> implements StartedTasks.Work<T> {
         private final Request<T> step;
         private final int place;
-        private ProcessContext.@Nullable Undo<T> undo;
+        private final ProcessContext.@Nullable Undo<T> undo;
+        private boolean isUndone;
 
         Begun(Request<T> step, int place, ProcessContext.@Nullable Undo<T> undo) {
             this.step = step;
@@ -158,6 +159,7 @@ final class ProcessSteps {
         public T result(boolean mayBeCancelled) {
             var call = waits.closed(place);
             var state = scope.start().state();
+            if (isUndone) throw new StepFailed("the step was cancelled and undone");
             if (call.hasValue()) return read(call, step.type);
             if (call.hasRejection())
                 throw journal.blame(
@@ -175,8 +177,9 @@ final class ProcessSteps {
         @Override
         public void undo() {
             var done = waits.callAt(place);
-            if (undo != null && (!done.hasTask() || done.getTask().getBegun() > 0)) runUndo(step, done, undo);
-            undo = null;
+            if (undo == null || isUndone || done.hasTask() && done.getTask().getBegun() == 0) return;
+            runUndo(step, done, undo);
+            isUndone = true;
         }
     }
 
@@ -212,7 +215,11 @@ final class ProcessSteps {
                 "undo " + step.name,
                 ResultValues.digestOf(key),
                 void.class,
-                step.retry.limit().map(retry::limitedBy).orElse(retry),
+                step.retry
+                        .limit()
+                        .map(limit -> done.hasValue() ? limit : limit.urgent())
+                        .map(retry::limitedBy)
+                        .orElse(retry),
                 withoutResult(own -> undo.run(new Outcome<>(key, own, !done.hasValue(), result))));
         run(request, callOf(request).setUndoes(journal.part() == 0), null);
     }

@@ -94,6 +94,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
             case WAITING -> onWaiting(own, context);
             case CANCEL_REQUESTED -> {
                 var state = context.state(ProcessState.class);
+                cancelTasks(own, state, context);
                 if (!hasLeftChild(own, state, context)) joinChild(own, state, context);
             }
             case DUE -> {
@@ -138,6 +139,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     private void onWaiting(EntityName own, DeliveryContext context) {
         var state = context.state(ProcessState.class);
         if (hasLeftChild(own, state, context)) return;
+        if (state.getCancelRequested() && !state.hasFailure()) cancelTasks(own, state, context);
         var turn = ProcessTurn.newBuilder()
                 .setNumber(state.getTurn())
                 .setHasTasks(state.getWait().getHasTasks())
@@ -174,6 +176,11 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         if (now.getChild().equals(awaited.getName())) return false;
         if (state.getCancelRequested() && !awaited.getCompensates()) cancel(awaited.getName(), own, context);
         return true;
+    }
+
+    /** The function waits for one child at a time, and the others must not go on meanwhile. */
+    private static void cancelTasks(EntityName own, ProcessState state, DeliveryContext context) {
+        Tasks.runningChildren(state).forEach(child -> cancel(child, own, context));
     }
 
     /** An abandoned function may never get to its waits, which would pass the cancellation on. */
@@ -224,6 +231,13 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         for (var child : children)
             if (now.getTurn() == state.getTurn()) join(own, child, cancels, context);
             else if (cancels) cancel(child, own, context);
+        if (cancels && now.getTurn() == state.getTurn())
+            breakCircle(
+                    own,
+                    state.getWait().getCall().toBuilder()
+                            .setName(children.get(0))
+                            .build(),
+                    context);
     }
 
     /** Returns whether the child still runs. */

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class StepCode {
     private static final int REASON_LENGTH_MAX = 500;
 
+    /** Code that returns so soon after its interrupt has probably caught it, and returns what it has for a failure. */
+    private static final Duration REACTS_WITHIN = Duration.ofMillis(250);
+
     private final TurnRunner.Scope scope;
     private final TurnHost host;
     private final ProcessCall call;
@@ -28,6 +31,7 @@ final class StepCode {
     private final StepProgress progress;
     private final boolean isJournaled;
     private volatile @Nullable Throwable thrown;
+    private volatile long reactsUntil = Long.MIN_VALUE;
 
     StepCode(TurnRunner.Scope scope, ProcessCall call, ProcessSteps.Request<?> step) {
         this.scope = scope;
@@ -67,6 +71,7 @@ final class StepCode {
                     ? failed(String.valueOf(cause.getMessage()), true)
                     : failed(cause.toString(), false);
         }
+        if (host.tick().uptime() < reactsUntil) throw new InterruptedException();
         var outcome = ProcessCall.newBuilder();
         if (!isJournaled)
             return outcome.setValue(ResultValues.encodeResult(step.type() == void.class ? true : returned))
@@ -76,6 +81,11 @@ final class StepCode {
                                 ? ByteString.EMPTY
                                 : StepResults.encode(call, returned, step.type()))
                 .build();
+    }
+
+    void interrupt(Runnable ofThread) {
+        reactsUntil = host.tick().after(REACTS_WITHIN);
+        ofThread.run();
     }
 
     static ProcessCall timedOut(Duration timeout) {

@@ -87,12 +87,13 @@ final class TaskAttempt implements Ticket.Holder {
         else after(WATCHED_EVERY, () -> watch(until));
     }
 
-    /** Steps without a limit share one that has the name of their worker, and no numbers. */
+    /** Steps without a limit share one that has the name of their worker, and no numbers. Long ones have another, or they could take all its threads. */
     private void enqueue() {
         var task = listed.getTask();
+        var shared = worker.process().name() + (task.getTimeoutMillis() > Retry.TIMEOUT_MAX.toMillis() ? "-long" : "");
         var limit = task.hasLimit()
                 ? task.getLimit()
-                : LimitUse.newBuilder().setName(worker.process().name()).build();
+                : LimitUse.newBuilder().setName(shared).build();
         ticket = host.limits().enqueue(limit, task.getSinceMillis(), this);
     }
 
@@ -163,7 +164,9 @@ final class TaskAttempt implements Ticket.Holder {
 
     private void onUnreached(Throwable failure) {
         if (!(failure instanceof Rejection || failure instanceof StepFailed))
-            host.observer().warn("cannot replay " + entity + " for one of its steps: " + failure);
+            host.observer()
+                    .onAttemptFailed(
+                            "a step of " + entity + " cannot begin, because its replay fails: " + failure, null, false);
         release(withFault(ProcessReport.Kind.UNUSED, failure));
     }
 
@@ -209,7 +212,7 @@ final class TaskAttempt implements Ticket.Holder {
             after(timeout, () -> {
                 if (ended.isDone()) return;
                 finish(begun.code.end(StepCode.timedOut(timeout)));
-                interrupt.run();
+                begun.code.interrupt(interrupt);
             });
     }
 
@@ -225,7 +228,7 @@ final class TaskAttempt implements Ticket.Holder {
                             STOPS_WITHIN,
                             () -> finish(report(ProcessReport.Kind.INTERRUPTED)
                                     .setProgress(begun.code.progress().end())));
-                    interrupt.run();
+                    begun.code.interrupt(interrupt);
                 });
     }
 
@@ -249,7 +252,11 @@ final class TaskAttempt implements Ticket.Holder {
             var cause = Failures.cause(
                     failure instanceof Stop stop ? Objects.requireNonNullElse(stop.getCause(), stop) : failure);
             if (!host.isEnding())
-                host.observer().onAttemptFailed(code + " does not count, and holds its process: " + cause, cause, true);
+                host.observer()
+                        .onAttemptFailed(
+                                code + " does not count, and holds its process when that waits for it: " + cause,
+                                cause,
+                                false);
             release(withFault(ProcessReport.Kind.INTERRUPTED, cause)
                     .setProgress(code.progress().end()));
         }

@@ -59,6 +59,10 @@ final class TaskWaits {
         asked.setDigest(OutcomeRecords.digest(
                 wait.clone().setCall(ProcessCall.newBuilder().setJoin(join)).build()));
         var over = journal.repeat(asked);
+        // Forced code may have replaced the task that has won.
+        while (over != null
+                && over.getJoin().hasWinner()
+                && !join.getMembersList().contains(over.getJoin().getWinner())) over = journal.repeat(asked);
         if (over != null && over.getCancelled()) throw journal.endPart();
         if (over != null) return over;
         journal.begin(asked, true);

@@ -47,6 +47,7 @@ final class Lane {
     private boolean isForced;
     private boolean asksAgain;
     private @Nullable Ticket ticket;
+    private long waitingSince;
 
     /** What a lane waits for. */
     sealed interface State {}
@@ -108,6 +109,12 @@ final class Lane {
     void enter(State other) {
         state = other;
         if (other instanceof Ready) isHastened = false;
+    }
+
+    /** Returns since when the event waits for limits, so that it keeps its place after a pause. */
+    long waitingSince(long nowMillis) {
+        if (waitingSince == 0) waitingSince = nowMillis;
+        return waitingSince;
     }
 
     void await(@Nullable Ticket queued) {
@@ -207,6 +214,7 @@ final class Lane {
 
     private void moveTo(long revision) {
         next = revision;
+        waitingSince = 0;
         attempts = 0;
         failure = "";
         reason = HoldReason.HOLD_REASON_UNSPECIFIED;
@@ -220,6 +228,7 @@ final class Lane {
         if (event != null && ProcessEvents.beginsTurn(StoredCalls.eventIn(event))) isForced = false;
         events.clear();
         attempts++;
+        waitingSince = 0;
         failure = Positions.failureOf(cause);
         reason = Withheld.reasonOf(cause);
         var pause =

@@ -311,7 +311,11 @@ final class Lanes {
             host.wake();
         };
         lane.await(waits.limit()
-                .map(limit -> host.limits().enqueue(LimitRules.useOf(limit), granted -> resume.run()))
+                .map(limit -> host.limits()
+                        .enqueue(
+                                LimitRules.useOf(limit),
+                                lane.waitingSince(host.limits().host().millis()),
+                                granted -> resume.run()))
                 .orElse(null));
         if (waits.limit().isEmpty()) host.limits().host().after(host.withJitter(waits.pause()), resume);
         host.observer().onWaiting(lane.entity());

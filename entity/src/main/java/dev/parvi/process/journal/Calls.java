@@ -106,6 +106,7 @@ public final class Calls {
     /** Returns the call as one that needs a further attempt. */
     public static ProcessCall.Builder reopened(ProcessCall call) {
         var open = call.toBuilder().clearOutcome().clearRejects();
+        if (call.hasValue()) open.clearProgress();
         if (call.hasTask())
             open.getTaskBuilder().clearClosed().clearStops().clearFault().clearDueMillis();
         return open;

@@ -189,7 +189,7 @@ public final class JournalWrites {
      */
     public List<ProcessEvent> abandon(String child) {
         var awaited = state.getWait().getCall();
-        if (!child.isEmpty() && !awaited.getName().equals(child)) return List.of();
+        if (!child.isEmpty() && !Tasks.blockingChild(state).equals(child)) return List.of();
         waits.requireRunning();
         if (!waits.isJournaled())
             throw Rejection.of(

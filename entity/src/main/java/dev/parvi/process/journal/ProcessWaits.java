@@ -75,11 +75,14 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
     public List<ProcessEvent> signal(ProcessCall signal) {
         requireRunning();
         if (answers(signal, state.getWait().getCall())) return endedBy(signal);
-        var bytes = state.getSignalsList().stream()
+        var kept = state.getSignalsList().stream()
+                .filter(each -> each.getKind() == Kind.SIGNAL)
+                .toList();
+        var bytes = kept.stream()
                 .map(ProcessCall::getValue)
                 .mapToLong(ByteString::size)
                 .sum();
-        if (state.getSignalsCount() >= SIGNALS_MAX || bytes + signal.getValue().size() > SIGNAL_BYTES_MAX)
+        if (kept.size() >= SIGNALS_MAX || bytes + signal.getValue().size() > SIGNAL_BYTES_MAX)
             throw Rejection.of(
                     Rejection.Code.RESOURCE_EXHAUSTED,
                     "a process keeps at most 1,000 signals with 512 KiB until it waits for them");

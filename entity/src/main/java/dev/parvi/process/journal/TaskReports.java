@@ -62,7 +62,8 @@ public final class TaskReports {
             task.setSinceMillis(nowMillis + report.getPauseMillis());
         if (report.hasPolicy()) task.clearLimit().mergeFrom(report.getPolicy());
         if (report.getKind() == ProcessReport.Kind.UNUSED) task.setBegun(task.getBegun() - 1);
-        else if (report.hasFault()) task.setFault(report.getFault());
+        if (report.hasFault())
+            task.setFault(report.getFault().toBuilder().setLacksCalls(report.getKind() == ProcessReport.Kind.UNUSED));
         if (task.getFault().getReason() == HoldReason.UNSTORABLE_RESULT) task.setDueMillis(Tasks.PARKED);
     }
 

@@ -3,8 +3,10 @@ package dev.parvi.process.journal;
 import com.google.protobuf.ByteString;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.ProcessJoin;
 import dev.parvi.protobuf.ProcessState;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,6 +39,23 @@ public final class Tasks {
                 .filter(call -> isRunningChild(call, ended))
                 .map(Calls::receiverOf)
                 .toList();
+    }
+
+    /** Returns the children that the function has started as tasks, and that have not reported their end. */
+    public static List<String> runningChildren(ProcessState state) {
+        var ended = endedChildren(state);
+        return state.getCallsList().stream()
+                .filter(call -> !call.getCompensates() && isRunningChild(call, ended))
+                .map(Calls::receiverOf)
+                .toList();
+    }
+
+    /** Returns a child without whose end not even a cancellation ends the wait, or an empty string. */
+    public static String blockingChild(ProcessState state) {
+        var wait = state.getWait().getCall();
+        if (wait.getJoin().getMode() == ProcessJoin.Mode.STOP)
+            return awaitedChildren(state).stream().findFirst().orElse("");
+        return wait.getKind() == ProcessCall.Kind.PROCESS ? wait.getName() : "";
     }
 
     static Stream<ProcessCall> awaited(ProcessState state) {
@@ -73,9 +92,20 @@ public final class Tasks {
         return call.getTask().getStops() || state.getCancelRequested() && !call.getCompensates();
     }
 
-    /** Returns whether a wait for this step holds the process. */
+    /** Returns a step whose code has failed, or to which the replay has not got, in its last attempt. */
+    public static Optional<ProcessCall> faulty(ProcessState state) {
+        return state.getCallsList().stream()
+                .filter(call -> call.getTask().hasFault()
+                        && Calls.isOpen(call)
+                        && !call.getOptional()
+                        && !isStopping(state, call))
+                .findFirst();
+    }
+
+    /** Returns whether a wait for this step holds the process. If a replay has not got to the step, the turn's own replay decides. */
     public static boolean hasFault(ProcessState state, ProcessCall call, long nowMillis) {
         return call.getTask().hasFault()
+                && !call.getTask().getFault().getLacksCalls()
                 && Calls.isOpen(call)
                 && call.getTask().getDueMillis() > nowMillis
                 && !isStopping(state, call);

@@ -17,8 +17,14 @@ public final class EntityList<R extends Message> {
     private final String path;
     private final List<String> parameters;
     private final R prototype;
+    private final List<Message> packed;
 
     EntityList(ParviClient parvi, String path, List<String> parameters, R prototype) {
+        this(parvi, path, parameters, prototype, List.of());
+    }
+
+    private EntityList(ParviClient parvi, String path, List<String> parameters, R prototype, List<Message> packed) {
+        this.packed = packed;
         this.parvi = parvi;
         this.path = path;
         this.parameters = parameters;
@@ -36,7 +42,12 @@ public final class EntityList<R extends Message> {
         if (values.length == 0) throw new IllegalArgumentException("values: must not be empty");
         var more = new ArrayList<>(parameters);
         for (var value : values) more.add(parameter(condition, value.toString()));
-        return new EntityList<>(parvi, path, more, prototype);
+        return new EntityList<>(parvi, path, more, prototype, packed);
+    }
+
+    /** Names the messages that an {@code Any} in a reply may contain. The generated client of a process names its result and its status. */
+    public EntityList<R> packing(Message... prototypes) {
+        return new EntityList<>(parvi, path, parameters, prototype, List.of(prototypes));
     }
 
     /** Sets the order: the name of a field, such as {@code endsAt}, or {@code -endsAt} to begin with the greatest value. */
@@ -91,7 +102,7 @@ public final class EntityList<R extends Message> {
 
     private Page<R> read(AttemptResponse answer) {
         var page = NodeJson.object(answer.body());
-        var parser = NodeJson.parserOf(prototype);
+        var parser = NodeJson.parserOf(prototype, packed.toArray(Message[]::new));
         var entities = new ArrayList<ListedEntity<R>>();
         for (var entity : NodeJson.array(page, "entities"))
             entities.add(ListedEntity.of(entity.getAsJsonObject(), prototype, parser));
@@ -101,7 +112,7 @@ public final class EntityList<R extends Message> {
     private <Q extends Message> EntityList<Q> and(String parameter, Q replyPrototype) {
         var more = new ArrayList<>(parameters);
         more.add(parameter);
-        return new EntityList<>(parvi, path, more, replyPrototype);
+        return new EntityList<>(parvi, path, more, replyPrototype, packed);
     }
 
     private static String parameter(String name, String value) {

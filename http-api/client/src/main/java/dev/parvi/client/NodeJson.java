@@ -116,10 +116,10 @@ final class NodeJson {
     }
 
     /** Returns a parser for messages of this type. It ignores unknown fields. */
-    static JsonFormat.Parser parserOf(Message prototype) {
-        var known =
-                TypeRegistry.newBuilder().add(prototype.getDescriptorForType()).build();
-        return JsonFormat.parser().usingTypeRegistry(known).ignoringUnknownFields();
+    static JsonFormat.Parser parserOf(Message prototype, Message... packed) {
+        var known = TypeRegistry.newBuilder().add(prototype.getDescriptorForType());
+        for (var each : packed) known.add(each.getDescriptorForType());
+        return JsonFormat.parser().usingTypeRegistry(known.build()).ignoringUnknownFields();
     }
 
     /** Parses a message. */

@@ -5,6 +5,7 @@ import dev.parvi.entity.EntityType.Method;
 import dev.parvi.http.openapi.HttpContract.Call;
 import dev.parvi.protobuf.CacheControl;
 import dev.parvi.protobuf.OptionsProto;
+import dev.parvi.protobuf.schema.ProcessService;
 import dev.parvi.transcoding.Binding;
 import dev.parvi.transcoding.HttpRules;
 import dev.parvi.transcoding.PathTemplate.Slot;
@@ -39,6 +40,7 @@ public final class OpenApi {
     private final Components components = new Components();
     private final RequestParameters parameters;
     private final Bodies bodies;
+    private final Schemas schemas;
     private final Responses responses;
     private final HistoryPaths histories;
     private final OutcomePaths lookups;
@@ -48,7 +50,7 @@ public final class OpenApi {
         this.types = types;
         this.contract = contract;
         this.comments = new ProtoComments(types);
-        var schemas = Schemas.ofCalls(types, components, comments);
+        this.schemas = Schemas.ofCalls(types, components, comments);
         this.parameters = new RequestParameters(contract, components, schemas, comments);
         this.bodies = new Bodies(contract, schemas, new Examples(comments));
         this.responses = new Responses(contract, components, bodies, comments);
@@ -178,6 +180,9 @@ public final class OpenApi {
 
     private JsonObject withWaiting(EntityType<?, ?> type, Method method, JsonObject operation) {
         if (type.isRun(method)) operation.object("responses").put("202", responses.stillRunning());
+        if (method.name().equals(ProcessService.GET))
+            ProcessService.statusOf(type.service())
+                    .ifPresent(status -> operation.put("x-custom-status", schemas.of(status)));
         return operation;
     }
 

@@ -2,6 +2,8 @@ package dev.parvi.spring;
 
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
+import dev.parvi.process.DurableProcess;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -13,9 +15,11 @@ import org.springframework.context.annotation.Configuration;
 @AutoConfiguration
 public final class ParviWebAutoConfiguration {
     @Bean
-    MessageCodec parviMessageCodec(ObjectProvider<Entity<?, ?>> entities) {
-        return new MessageCodec(
-                () -> entities.stream().<EntityType<?, ?>>map(Entity::type).toList());
+    MessageCodec parviMessageCodec(
+            ObjectProvider<Entity<?, ?>> entities, ObjectProvider<DurableProcess<?, ?>> processes) {
+        return new MessageCodec(() -> Stream.<EntityType<?, ?>>concat(
+                        entities.stream().map(Entity::type), processes.stream().map(DurableProcess::type))
+                .toList());
     }
 
     @Configuration(proxyBeanMethods = false)

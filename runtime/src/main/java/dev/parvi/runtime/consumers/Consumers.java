@@ -48,7 +48,9 @@ public final class Consumers {
     /** The events of one consumer that a node delivers at a time. Its workers share them equally. */
     private static final int DELIVERIES_MAX = 64;
 
-    private static final Duration END_MAX = Duration.ofSeconds(5);
+    /** Its phase of the shutdown has five seconds. */
+    private static final Duration END_MAX = Duration.ofMillis(4_800);
+
     private static final Duration ASSIGNED_EVERY = Duration.ofMillis(500);
     private static final Set<MemberStatus> SERVING = Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
 

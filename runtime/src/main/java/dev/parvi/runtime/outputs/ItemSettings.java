@@ -58,7 +58,7 @@ public record ItemSettings(Config config, String at) {
     public int count(String key, int otherwise) {
         var text = text(key, Integer.toString(otherwise)).strip();
         if (!text.matches("[1-9]\\d{0,5}"))
-            throw new IllegalArgumentException(at + "." + key + " must be a number from 1 to 999999");
+            throw new IllegalArgumentException(at + "." + key + " must be a whole number from 1 to 999999");
         return Integer.parseInt(text);
     }
 

@@ -116,6 +116,12 @@ final class WireIT {
         wire.approve(Approval.getDefaultInstance()).send();
         assertThat(result.join().value().getOutcome()).isEqualTo(WireResult.Outcome.COMPLETED);
         assertThat(paid.join().value().getBalance()).isEqualTo(300_000);
+        assertThat(
+                        WireHttpClient.list(parvi)
+                                .where("status", "COMPLETED")
+                                .with("get", ProcessInfo.getDefaultInstance())
+                                .stream())
+                .isNotEmpty();
         assertThatThrownBy(WireHttpClient.of(parvi, "none")
                         .run(wire("nobody", "carl", 1))
                         .within(WAIT_MAX)::send)

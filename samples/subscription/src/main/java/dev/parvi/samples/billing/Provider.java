@@ -24,6 +24,7 @@ interface Provider {
             request.POST(HttpRequest.BodyPublishers.noBody());
             var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
             if (response.statusCode() == 200) return response.body();
+            if (response.statusCode() == 402) return "declined";
             if (response.statusCode() != 429) throw new IOException("the provider answers " + response.statusCode());
             var seconds = response.headers().firstValueAsLong("Retry-After").orElse(1);
             throw new RetryAfter(Duration.ofSeconds(seconds));

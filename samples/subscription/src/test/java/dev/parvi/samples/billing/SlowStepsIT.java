@@ -38,10 +38,16 @@ final class SlowStepsIT {
     private static final Retry HASTY =
             Retry.forever().within(Duration.ofMillis(200)).pausing(Duration.ZERO, Duration.ZERO);
     private static final Map<String, Retry> POLICIES = Map.of(
-            "late", HASTY,
-            "limited", HASTY.limitedBy(Limit.named("single").atOnce(9)),
-            "paused", Retry.forever().limitedBy(Limit.named("pausable")),
-            "cancelled", Retry.forever().within(Duration.ofHours(1)));
+            "late",
+            HASTY,
+            "caught",
+            HASTY,
+            "limited",
+            HASTY.limitedBy(Limit.named("single").atOnce(9)),
+            "paused",
+            Retry.forever().limitedBy(Limit.named("pausable")),
+            "cancelled",
+            Retry.forever().within(Duration.ofHours(1)));
     private static final Queue<String> LOG = new ConcurrentLinkedQueue<>();
     private static final Map<String, CompletableFuture<Void>> ANSWERS = new ConcurrentHashMap<>();
 
@@ -61,8 +67,11 @@ final class SlowStepsIT {
                         process.recordProgress("page 1");
                         LOG.add(id);
                         try {
-                            if (isFirst && !id.equals("cancelled")) answerTo(id).join();
+                            if (isFirst && !id.equals("cancelled") && !id.equals("caught"))
+                                answerTo(id).join();
                             else new CountDownLatch(1).await();
+                        } catch (InterruptedException interrupt) {
+                            if (!id.equals("caught")) throw interrupt;
                         } finally {
                             LOG.add(id + " ended");
                         }
@@ -91,16 +100,25 @@ final class SlowStepsIT {
     @Test
     void a_result_after_the_time_limit_counts() throws IOException {
         post("late/run");
-        eventually().until(() -> Collections.frequency(LOG, "late") > 2);
+        eventually().until(() -> Collections.frequency(LOG, "late") > 4);
         answerTo("late").complete(null);
 
         awaitText("late", "COMPLETED");
     }
 
     @Test
+    void what_code_returns_because_of_its_interrupt_is_no_result() throws IOException {
+        post("caught/run");
+        eventually().until(() -> Collections.frequency(LOG, "caught ended") > 2);
+        post("caught/cancel");
+
+        awaitText("caught", "CANCELLED");
+    }
+
+    @Test
     void an_attempt_keeps_its_permit_after_its_time_limit() throws IOException {
         post("limited/run");
-        eventually().untilAsserted(() -> assertThat(limits("single")).containsPattern("single +1 +any +1 +1 "));
+        eventually().untilAsserted(() -> assertThat(limits("single")).containsPattern("single +1 +any +1 +1 +[1-9]"));
         assertThat(LOG).containsOnlyOnce("limited");
         answerTo("limited").complete(null);
 

@@ -70,7 +70,7 @@ final class SubscriptionTest {
         assertThat(inStage(Standing.Stage.DUNNING)).containsExactly("ann", "bob");
         subscriptions.replaceCard("ann", Card.newBuilder().setToken("good").build());
         assertThat(inStage(Standing.Stage.ACTIVE)).containsExactly("ann");
-        entities.advance(ofDays(10));
+        entities.advance(ofDays(12));
 
         assertThat(inStage(Standing.Stage.UNPAID)).containsExactly("bob");
         assertThat(requests.values()).filteredOn("[mail, bob]"::equals).hasSize(4);
