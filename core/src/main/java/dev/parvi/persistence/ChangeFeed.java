@@ -3,6 +3,7 @@ package dev.parvi.persistence;
 import dev.parvi.persistence.EventStore.FeedPage;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads the events of all entities, for consumers and streams. A part of the {@link EventStore}. */
@@ -26,6 +27,20 @@ public interface ChangeFeed {
     /** Returns a text that differs from an earlier one if any log has got events since. It is empty if the store cannot find that out cheaply at the moment. */
     default CompletableFuture<String> changeMark() {
         return CompletableFuture.completedFuture("");
+    }
+
+    /** Returns a number that grows when another server answers, which may lack events. A cursor that was only kept in memory could then skip new ones. */
+    default long serverChanges() {
+        return 0;
+    }
+
+    /**
+     * Returns the logs whose events readers may have missed after a move of the database, each with the first such revision. Blocks for long.
+     *
+     * @param addsAgain whether these events and the later ones of their logs move to the end of the feed. No node may run then
+     */
+    default Map<String, Long> skippedEvents(boolean addsAgain) {
+        return Map.of();
     }
 
     /** Returns whether the feed usually contains an event as soon as it is acknowledged. */

@@ -11,6 +11,7 @@ public enum RiskKind {
     OLD_POSTGRES,
     NO_REPAIR,
     RESTORED_STORE,
+    HELD_FEED,
     NO_BACKUP,
     BACKUP_BEHIND,
     BACKUP_FOLDER,

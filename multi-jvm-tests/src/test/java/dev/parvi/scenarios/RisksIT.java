@@ -61,7 +61,7 @@ final class RisksIT {
         assumeTrue(PostgresServer.missing().isEmpty(), PostgresServer.missing());
         try (var primary = PostgresServer.startNew();
                 var standby = primary.startStandby()) {
-            waitForStandby(primary, "*");
+            waitForStandby(primary, "walreceiver");
             var settings = Map.of(
                     "parvi.persistence.store",
                     "postgres://%s@127.0.0.1:%d,127.0.0.1:%d/postgres"

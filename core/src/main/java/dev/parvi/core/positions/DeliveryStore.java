@@ -35,6 +35,11 @@ public interface DeliveryStore extends Logs {
     /** Returns a cursor from which the feed contains every event that is acknowledged from now on. */
     CompletableFuture<String> feedEnd();
 
+    /** Returns a number that grows when another server answers, which may lack events that a worker has passed since its stored position. */
+    default long serverChanges() {
+        return 0;
+    }
+
     /** Returns whether the feed usually contains an event as soon as it is acknowledged. */
     default boolean isFeedPrompt() {
         return true;

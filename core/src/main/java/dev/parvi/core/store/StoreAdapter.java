@@ -156,6 +156,11 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     }
 
     @Override
+    public long serverChanges() {
+        return store.serverChanges();
+    }
+
+    @Override
     public boolean isFeedPrompt() {
         return store.isFeedPrompt();
     }

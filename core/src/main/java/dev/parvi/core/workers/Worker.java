@@ -77,6 +77,9 @@ public final class Worker implements WorkerLoop {
     private boolean isStopping;
     private boolean hasEnded;
 
+    /** As {@link DeliveryStore#serverChanges} was before the position was read. */
+    private long serverChanges;
+
     /** @param number one of the {@link dev.parvi.core.positions.Workers} */
     public Worker(EventConsumer<?> consumer, int number, WorkerHost host) {
         this.consumer = ProcessWorker.of(consumer);
@@ -203,6 +206,7 @@ public final class Worker implements WorkerLoop {
     /** Continues from the stored position. */
     private void load(Tick now) {
         abandon();
+        serverChanges = host.store().serverChanges();
         hasEnded = isStopping;
         if (hasEnded) host.observer().onStopped(false);
         else await(WorkerStart.of(consumer, number, host), this::onLoaded);
@@ -337,15 +341,24 @@ public final class Worker implements WorkerLoop {
                                     ? CompletableFuture.completedFuture(false)
                                     : positions.isImported(type))
                             .<Consumer<Tick>>thenApply(
-                                    isImported -> isImported ? Worker.this::load : now -> onPage(page, begun, now)))
+                                    isImported -> isImported || host.store().serverChanges() != serverChanges
+                                            ? Worker.this::load
+                                            : now -> onPage(page, begun, now)))
                     .exceptionallyCompose(failure -> Failures.cause(failure) instanceof DeliveryStore.CursorLost lost
-                            ? CompletableFuture.completedFuture(now -> onLost(lost))
+                            ? CompletableFuture.completedFuture(now -> onLost(lost, now))
                             : CompletableFuture.failedFuture(failure));
         }
 
         /** The stop is stored, because a cursor beyond the end of a restored store would become valid again as it grows. */
-        private void onLost(DeliveryStore.CursorLost lost) {
-            await(log.write(stored.toBuilder().setStopped(Positions.lost(lost)).build()), (any, now) -> load(now));
+        private void onLost(DeliveryStore.CursorLost lost, Tick now) {
+            // A failover may have lost only what has happened since the position that the store has.
+            if (isCursorValid) load(now);
+            else
+                await(
+                        log.write(stored.toBuilder()
+                                .setStopped(Positions.lost(lost))
+                                .build()),
+                        (any, later) -> load(later));
         }
 
         private void onPage(DeliveryStore.Page page, Tick begun, Tick now) {
@@ -404,6 +417,10 @@ public final class Worker implements WorkerLoop {
 
         /** The changes of timers are stored first, because their events count as handled in the position. */
         private void store(Tick now, Consumer<Tick> then) {
+            if (host.store().serverChanges() != serverChanges) {
+                load(now);
+                return;
+            }
             var changed = changes;
             changes = new ArrayList<>();
             var held = lanes.toStored();

@@ -4,7 +4,6 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.tasks.Daemons;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -16,19 +15,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The reader threads of an SQL store behind a bounded queue. Each has a connection of its own, so no connection pool is necessary.
+ * The reader threads of an SQL store behind a bounded queue.
  *
  * @param <R> the queries on one connection
  */
 public final class ReaderPool<R> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReaderPool.class);
 
-    private final ArrayBlockingQueue<Reader<R>> idle;
+    private final ConnectionPool<Reader<R>> connections;
     private final ThreadPoolExecutor threads;
 
     /** Starts one thread for each reader. */
     public ReaderPool(List<? extends Reader<R>> readers, int queueMax) {
-        this.idle = new ArrayBlockingQueue<>(readers.size(), false, readers);
+        this(readers, queueMax, () -> {});
+    }
+
+    /** @param onStarved as in {@link ConnectionPool} */
+    public ReaderPool(List<? extends Reader<R>> readers, int queueMax, Runnable onStarved) {
+        this.connections = new ConnectionPool<>(readers, onStarved);
         var names = new AtomicInteger();
         this.threads = new ThreadPoolExecutor(
                 readers.size(),
@@ -50,6 +54,10 @@ public final class ReaderPool<R> implements AutoCloseable {
         return future;
     }
 
+    public void yieldConnection() {
+        connections.yieldOne();
+    }
+
     /** Refuses new reads. */
     public void stop() {
         threads.shutdown();
@@ -60,12 +68,11 @@ public final class ReaderPool<R> implements AutoCloseable {
     public void close() {
         stop();
         if (!StoreThreads.await(threads)) LOG.warn("the store was closed before some reads were answered");
-        idle.forEach(Reader::disconnect);
+        connections.close();
     }
 
     private <T> void run(Query<R, T> query, CompletableFuture<T> future) {
-        // There are as many readers as threads, so one is always idle.
-        var reader = idle.remove();
+        var reader = connections.take();
         try {
             reader.release(answer(query, reader.connected(), future), future);
         } catch (SQLException failure) {
@@ -74,7 +81,7 @@ public final class ReaderPool<R> implements AutoCloseable {
         } catch (RuntimeException | Error failure) {
             future.completeExceptionally(failure);
         } finally {
-            idle.add(reader);
+            connections.give(reader);
         }
     }
 
@@ -95,8 +102,16 @@ public final class ReaderPool<R> implements AutoCloseable {
         T of(R reads) throws SQLException;
     }
 
-    /** Holds one connection, which is replaced after a failure. Used by one thread at a time. */
-    public interface Reader<R> {
+    /** The defaults are for a file, which has no shortage of connections. */
+    public interface Reader<R> extends ConnectionPool.Holder {
+        @Override
+        default void connect() throws SQLException {}
+
+        @Override
+        default boolean isConnected() {
+            return true;
+        }
+
         /** Returns the queries on a working connection, and opens one if there is none. */
         R connected() throws SQLException;
 
@@ -104,8 +119,6 @@ public final class ReaderPool<R> implements AutoCloseable {
         default void release(Runnable answer, CompletableFuture<?> future) throws SQLException {
             answer.run();
         }
-
-        void disconnect();
 
         /** Describes the failure of a read in one sentence. */
         String sentence(SQLException failure);

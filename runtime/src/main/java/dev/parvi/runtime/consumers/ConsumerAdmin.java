@@ -196,7 +196,11 @@ public final class ConsumerAdmin {
             if (!page.events().isEmpty()) return time(page.events().get(0));
             at = page.next();
             scanned.put(name, new Scanned(cursor, at));
-            if (page.isLast()) return Long.MAX_VALUE;
+            // The events that the feed holds back may be for any consumer.
+            if (page.isLast())
+                return page.delayMillis() > 0 && page.delayMillis() < Long.MAX_VALUE
+                        ? System.currentTimeMillis() - page.delayMillis()
+                        : Long.MAX_VALUE;
         }
     }
 

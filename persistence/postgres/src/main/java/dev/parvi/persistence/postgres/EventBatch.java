@@ -22,7 +22,7 @@ final class EventBatch {
         // A transaction may get its id before it waits for an entity's lock. The label of an event must not be lower
         // than that of the entity's previous event, or the feed would return them in the wrong order.
         store = connection.prepareStatement("UPDATE entity SET head = moved.head,"
-                + " xact = greatest(xact, pg_current_xact_id())"
+                + " xact = greatest(xact, " + FeedLabels.OWN + ")"
                 + " FROM unnest(?::bigint[], ?::bigint[], ?::bigint[]) AS moved(number, before, head)"
                 + " WHERE entity.number = moved.number AND entity.head = moved.before;"
                 + " INSERT INTO event(entity, revision, writer, record, checksum, key_hash, xact)"

@@ -44,7 +44,7 @@ final class FencedAppends implements WriteTask.EventStatement {
 
     /** The same for one event. The server sets up each step of a plan for each execution, and this one needs no arrays, sorts or joins. */
     private static final String STORE_ONE = "WITH moved AS (UPDATE entity SET head = head + 1,"
-            + " xact = greatest(xact, pg_current_xact_id()) WHERE id = ? AND head = ? AND" + IS_MEMBER
+            + " xact = greatest(xact, " + FeedLabels.OWN + ") WHERE id = ? AND head = ? AND" + IS_MEMBER
             + " RETURNING number, head, xact)"
             + " INSERT INTO event(entity, revision, xact, writer, record, checksum, key_hash)"
             + " SELECT number, head, xact, ?, ?, ?, ? FROM moved";
@@ -70,7 +70,7 @@ final class FencedAppends implements WriteTask.EventStatement {
     private static String statement(String locks, String condition) {
         return "WITH moving AS (SELECT * FROM unnest(?::text[], ?::bigint[], ?::bigint[]) AS given(id, before, after)"
                 + PostgresTables.LOCK_ORDER + ")," + locks
-                + " moved AS (UPDATE entity SET head = after, xact = greatest(xact, pg_current_xact_id()) FROM moving"
+                + " moved AS (UPDATE entity SET head = after, xact = greatest(xact, " + FeedLabels.OWN + ") FROM moving"
                 + " WHERE entity.id = moving.id AND " + condition + " AND" + IS_MEMBER
                 + " RETURNING entity.id, entity.number, entity.xact),"
                 + " stored AS (INSERT INTO event(entity, revision, writer, record, checksum, key_hash, xact)"

@@ -18,11 +18,9 @@ final class MemberLock {
     static final String REVISION = "(SELECT head FROM entity WHERE id = '" + Roster.LOG + "')";
 
     /** A paused process would keep its lock until its transaction times out. Sessions of other users cannot be ended, and are awaited. */
-    private static final String TAKE =
-            "SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)"
-                    + " WHERE locktype = 'advisory' AND objsubid = 1 AND (classid::bigint << 32 | objid::bigint) = ?"
-                    + " AND datname = current_database() AND usename = current_user AND pid <> pg_backend_pid();"
-                    + " SELECT pg_advisory_xact_lock(?)";
+    private static final String END = "SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)"
+            + " WHERE locktype = 'advisory' AND objsubid = 1 AND (classid::bigint << 32 | objid::bigint) = ?"
+            + " AND datname = current_database() AND usename = current_user AND pid <> pg_backend_pid()";
 
     private MemberLock() {}
 
@@ -30,14 +28,16 @@ final class MemberLock {
     static void takeFromRemoved(Connection connection, Append append) throws SQLException {
         var last = append.records().get(append.records().size() - 1);
         var next = RosterCheck.parse(append.lastRevision(), last.bytes());
-        try (var take = connection.prepareStatement(TAKE)) {
-            for (var id :
-                    RosterCheck.read(connection, append.expectedRevision()).ids()) {
-                if (next.has(id)) continue;
-                take.setLong(1, id);
-                take.setLong(2, id);
-                take.execute();
-            }
+        for (var id : RosterCheck.read(connection, append.expectedRevision()).ids()) {
+            if (next.has(id)) continue;
+            endSessions(connection, END, id);
+            Queries.execute(connection, "SELECT pg_advisory_xact_lock(?)", id);
         }
+    }
+
+    /** Without the privilege, the time limits of the sessions end their transactions. */
+    static void endSessions(Connection connection, String statement, Object... parameters) throws SQLException {
+        if (Queries.isTrue(connection, "has_function_privilege('pg_terminate_backend'::regproc, 'EXECUTE')"))
+            Queries.execute(connection, statement, parameters);
     }
 }

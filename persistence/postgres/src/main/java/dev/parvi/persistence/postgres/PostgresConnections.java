@@ -9,7 +9,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.postgresql.util.PSQLWarning;
@@ -24,6 +25,11 @@ final class PostgresConnections {
     /** The SQL state for callers while the server is unavailable. */
     private static final String CANNOT_CONNECT = "08001";
 
+    /** Changes of a large table take long, whatever the role's limits are. Older servers lack some of these settings. */
+    static final String WITHOUT_TIME_LIMITS =
+            "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('statement_timeout', 'lock_timeout',"
+                    + " 'transaction_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout')";
+
     private final PostgresUrl url;
     private final PostgresSettings settings;
     private final Object gate = new Object();
@@ -32,6 +38,9 @@ final class PostgresConnections {
     private long pauseNanos;
     private long nextTryAt;
     private volatile boolean isChecked;
+    private volatile boolean hasWritten;
+    private final AtomicLong server = new AtomicLong();
+    private final AtomicLong serverChanges = new AtomicLong();
 
     PostgresConnections(PostgresUrl url, PostgresSettings settings) {
         this.url = url;
@@ -48,15 +57,33 @@ final class PostgresConnections {
 
     /** Opens a connection for writes. Its transactions see concurrent commits. */
     Session openWriter() throws SQLException {
+        hasWritten = true;
         return open(false);
     }
 
-    /** Opens a connection for reads. Each of its transactions sees one snapshot of the database. */
+    /** Returns false for a tool that only reads, and may therefore use a server that is read-only. */
+    boolean hasWritten() {
+        return hasWritten;
+    }
+
+    long serverChanges() {
+        return serverChanges.get();
+    }
+
+    /** A server is made read-only when another one takes over, so a node must not read there either. */
+    void requireWritable(boolean isReadOnly) throws SQLException {
+        if (isReadOnly && hasWritten)
+            throw new SQLException(
+                    "the server is read-only (default_transaction_read_only = on): use the one that has replaced it",
+                    CANNOT_CONNECT);
+    }
+
+    /** Opens a connection for reads. */
     Session openReader() throws SQLException {
         return open(true);
     }
 
-    /** Returns the data source for migrations. It has no time limits, because changes of a large table take long. */
+    /** Returns the data source for migrations. Its connections need {@link #WITHOUT_TIME_LIMITS}. */
     PGSimpleDataSource unlimited() throws SQLException {
         var source = new PGSimpleDataSource();
         source.setServerNames(url.servers().stream().map(Server::host).toArray(String[]::new));
@@ -75,10 +102,12 @@ final class PostgresConnections {
         return source;
     }
 
-    /** Opens a connection without time limits and without settings. */
+    /** Opens a connection to the schema without time limits. */
     Connection openPlain() throws SQLException {
         var connection = checked();
         connection.setNetworkTimeout(Runnable::run, 0);
+        Queries.execute(connection, WITHOUT_TIME_LIMITS);
+        Queries.execute(connection, "SELECT set_config('search_path', ?, false)", settings.schema() + ", pg_temp");
         return connection;
     }
 
@@ -115,7 +144,11 @@ final class PostgresConnections {
     private Session connect(boolean readOnly) throws SQLException {
         var connection = checked();
         try {
-            return Session.on(connection, settings, readOnly);
+            var session = Session.on(connection, settings, readOnly);
+            requireWritable(session.isReadOnly);
+            var before = server.getAndSet(session.server);
+            if (before != 0 && before != session.server) serverChanges.incrementAndGet();
+            return session;
         } catch (SQLException | RuntimeException | Error failure) {
             connection.abort(Runnable::run);
             throw failure;
@@ -174,54 +207,63 @@ final class PostgresConnections {
         final long server;
 
         private final int pid;
-        private final String startedAt;
+        private final boolean isReadOnly;
+
+        /** The key of an advisory lock that only this session has. A pool releases it before it hands the server's process to another client. */
+        private final int mark;
+
         private long usedAt = System.nanoTime();
 
-        private Session(Connection connection, ResultSet setUp) throws SQLException {
+        private Session(Connection connection, ResultSet setUp, int mark) throws SQLException {
             this.connection = connection;
             this.pid = setUp.getInt(4);
-            this.startedAt = Objects.requireNonNullElse(setUp.getString(5), "");
+            this.mark = mark;
+            this.isReadOnly = setUp.getBoolean(5);
             this.server = setUp.getLong(6);
         }
 
         /**
          * Configures the connection. All lookups use a key, so sequential scans are disabled: without statistics for a new table, the
          * planner might read whole tables. An abandoned transaction is ended by a timeout, so that it does not hold its locks until the
-         * network detects the failure.
+         * network detects the failure. Stricter settings of the server stay.
          */
         private static Session on(Connection connection, PostgresSettings settings, boolean readOnly)
                 throws SQLException {
             var limit = settings.statementTimeout();
-            var isolation = readOnly ? "repeatable read" : "read committed";
+            var mark = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
             try (var setUp = connection.prepareStatement("SELECT current_setting('server_version_num')::int,"
                     + " pg_is_in_recovery(), current_setting('fsync') = 'on', pg_backend_pid(),"
-                    + " (SELECT backend_start::text FROM pg_stat_activity WHERE pid = pg_backend_pid()),"
+                    + " current_setting('transaction_read_only')::bool,"
                     + " (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint,"
                     // A warning is the only sign of a commit that no standby has confirmed.
                     + " set_config('client_min_messages', 'warning', false),"
-                    + " set_config('search_path', ?, false), set_config('statement_timeout', ?, false),"
-                    + " set_config('idle_in_transaction_session_timeout', ?, false),"
-                    + " set_config('default_transaction_isolation', ?, false),"
-                    + " set_config('default_transaction_read_only', ?, false),"
-                    + " set_config('synchronous_commit', 'on', false), set_config('jit', 'off', false),"
+                    + " set_config('search_path', ?, false)," + atMost("statement_timeout")
+                    + atMost("idle_in_transaction_session_timeout")
+                    + " set_config('default_transaction_isolation', 'read committed', false), pg_advisory_lock_shared(pg_backend_pid(), ?),"
+                    + " set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, false),"
+                    + " set_config('jit', 'off', false),"
                     + " set_config('enable_seqscan', 'off', false),"
                     + " set_config('plan_cache_mode', ?, false)")) {
                 setUp.setString(1, settings.schema());
-                setUp.setString(2, limit.toMillis() + "ms");
-                setUp.setString(3, limit.multipliedBy(2).toMillis() + "ms");
-                setUp.setString(4, isolation);
-                setUp.setString(5, readOnly ? "on" : "off");
+                setUp.setLong(2, limit.toMillis());
+                setUp.setLong(3, limit.multipliedBy(2).toMillis());
+                setUp.setInt(4, mark);
                 // A writer repeats a few statements, whose plans do not depend on their parameters.
-                setUp.setString(6, readOnly ? "auto" : "force_generic_plan");
+                setUp.setString(5, readOnly ? "auto" : "force_generic_plan");
                 try (var row = setUp.executeQuery()) {
                     row.next();
                     requireUsable(row.getInt(1), row.getBoolean(2), row.getBoolean(3), settings);
-                    var session = new Session(connection, row);
+                    var session = new Session(connection, row, mark);
                     connection.setNetworkTimeout(
                             Runnable::run, (int) limit.plus(GRACE).toMillis());
                     return session;
                 }
             }
+        }
+
+        private static String atMost(String timeLimit) {
+            return " set_config('%1$s', least(?, nullif(extract(epoch FROM current_setting('%1$s')::interval) * 1000, 0)::bigint)::text, false),"
+                    .formatted(timeLimit);
         }
 
         private static void requireUsable(int version, boolean standby, boolean syncs, PostgresSettings settings)
@@ -234,7 +276,7 @@ final class PostgresConnections {
             if (!syncs && !settings.allowUnsafeServer())
                 throw new SQLException(
                         "the server runs with fsync=off and loses acknowledged events in a crash: set fsync=on"
-                                + " (or parvi.persistence.postgres.allow-unsafe-server=on, for tests)",
+                                + " (or parvi.persistence.postgres.allow-unsafe-server=on, if your provider stores commits in another way)",
                         CANNOT_CONNECT);
         }
 
@@ -250,7 +292,9 @@ final class PostgresConnections {
         /** Asks the server whether the session still exists. */
         boolean answers(Duration timeout) {
             try {
-                return connection.isValid(seconds(timeout));
+                var answers = connection.isValid(seconds(timeout));
+                if (answers) onUsed();
+                return answers;
             } catch (SQLException dead) {
                 return false;
             }
@@ -260,14 +304,14 @@ final class PostgresConnections {
             usedAt = System.nanoTime();
         }
 
-        /** Ends another session that was abandoned, to release its locks. Afterwards it has either committed or never will. */
+        /** Ends another session that was abandoned, to release its locks. */
         void end(Session abandoned) throws SQLException {
-            try (var end = connection.prepareStatement("SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
-                    + " WHERE pid = ? AND backend_start::text = ?")) {
-                end.setInt(1, abandoned.pid);
-                end.setString(2, abandoned.startedAt);
-                end.executeQuery().close();
-            }
+            MemberLock.endSessions(
+                    connection,
+                    "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2"
+                            + " AND pid = ? AND classid::bigint = pid AND objid::bigint = ?",
+                    abandoned.pid,
+                    abandoned.mark);
         }
 
         /** Closes the connection without waiting for the server, which rolls back an open transaction. */

@@ -33,6 +33,10 @@ enum PostgresFailure {
         return "42P01".equals(failure.getSQLState()) || "3F000".equals(failure.getSQLState());
     }
 
+    static boolean isForbidden(SQLException failure) {
+        return "42501".equals(failure.getSQLState());
+    }
+
     private static @Nullable SQLException sqlCause(Throwable failure) {
         for (@Nullable Throwable each = failure; each != null; each = each.getCause())
             if (each instanceof SQLException found) return found;

@@ -9,15 +9,14 @@ import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.postgres.RecentEvents.Key;
+import dev.parvi.protobuf.Risk;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -25,8 +24,7 @@ import java.util.regex.Pattern;
  * above the horizon and labels its events with at least that id, so no event appears later before a reader's cursor. Not thread-safe.
  *
  * <p>A server numbers the transactions of all its databases together, and a transaction of another application may run for hours. The
- * horizon ignores transactions that do not write events: they had an id, later held no lock on the tables, and were still running when the
- * snapshot was taken. A writer locks a table before it gets an id, and holds the lock until its end.
+ * horizon ignores those that {@link RunningTransactions} has found unrelated. All labels and horizons include the offset of {@link FeedLabels}.
  */
 final class PostgresFeed {
     /** The maximum number of events that one page examines, so that a reader with a narrow filter does not block others. */
@@ -36,11 +34,18 @@ final class PostgresFeed {
     static final String FIND_LAST =
             "SELECT xact::text::bigint AS label, position FROM event ORDER BY xact DESC, position DESC LIMIT 1";
 
-    /** The horizon in the snapshot of its statement. The parameter has the lower halves of the ids of unrelated transactions. */
-    private static final String HORIZON = "(SELECT pg_snapshot_xmax(now) AS unassigned,"
-            + " coalesce((SELECT running FROM pg_snapshot_xip(now) AS running"
-            + " WHERE running::text::bigint::bit(32)::int <> ALL((SELECT ?::int[])::int[]) ORDER BY running LIMIT 1),"
-            + " pg_snapshot_xmax(now)) AS below FROM pg_current_snapshot() AS now OFFSET 0) AS horizon";
+    /** The horizon in the snapshot of its statement. The parameter has the ids of unrelated transactions. */
+    private static final String HORIZON =
+            "(SELECT pg_snapshot_xmax(now)::text::bigint + " + FeedLabels.OFFSET + " AS unassigned,"
+                    + " (coalesce((SELECT running FROM pg_snapshot_xip(now) AS running"
+                    + " WHERE running::text::bigint <> ALL((SELECT ?::bigint[])::bigint[]) ORDER BY running LIMIT 1),"
+                    + " pg_snapshot_xmax(now))::text::bigint + " + FeedLabels.OFFSET
+                    + ")::text::xid8 AS below FROM pg_current_snapshot() AS now OFFSET 0) AS horizon";
+
+    /** Finds the {@link #changeMark}. It has the parameter of the horizon. */
+    static final String FIND_MARK =
+            "SELECT coalesce((SELECT CASE WHEN xact < below THEN xact || '.' || position ELSE '' END"
+                    + " FROM event ORDER BY xact DESC, position DESC LIMIT 1), '') AS mark FROM " + HORIZON;
 
     private static final String FIND_HORIZON = "SELECT below::text::bigint, unassigned::text::bigint";
 
@@ -51,9 +56,10 @@ final class PostgresFeed {
     private static final int SLICE_BYTE = Long.BYTES - 1;
 
     private final PostgresUrl url;
-    private final WriterWait delay;
+    private final Connection connection;
+    private final RunningTransactions running;
     private final PostgresReads reads;
-    private final PreparedStatement findOrigin;
+
     private final PreparedStatement findHorizon;
     private final PreparedStatement findRows;
     private final PreparedStatement findKeys;
@@ -61,16 +67,17 @@ final class PostgresFeed {
     private final PreparedStatement findMark;
     private final PreparedStatement findLast;
     private final PreparedStatement findLastBelow;
-    private final PreparedStatement findNumbered;
-    private final PreparedStatement findLocking;
-    /** The server's identifier, set after the check that the labels belong to its transactions. */
-    private String system = "";
 
-    PostgresFeed(Connection connection, PostgresUrl url, WriterWait delay, PostgresReads reads) throws SQLException {
+    private FeedLabels labels;
+
+    PostgresFeed(Connection connection, PostgresUrl url, RunningTransactions running, PostgresReads reads)
+            throws SQLException {
         this.url = url;
-        this.delay = delay;
+        this.connection = connection;
+        this.running = running;
+        this.labels = FeedLabels.read(connection);
         this.reads = reads;
-        findOrigin = connection.prepareStatement(Relabelling.FIND_ORIGIN);
+
         findHorizon = connection.prepareStatement(FIND_HORIZON + " FROM " + HORIZON);
         findRows = connection.prepareStatement("SELECT event.revision, CASE WHEN wanted THEN event.writer END,"
                 + " CASE WHEN wanted THEN event.record END, event.checksum, id, event.xact::text::bigint, event.position"
@@ -95,48 +102,44 @@ final class PostgresFeed {
                 + " LATERAL (SELECT * FROM event WHERE xact = label::text::xid8 AND position = place OFFSET 0) AS event,"
                 + " LATERAL (SELECT id, deleted FROM entity WHERE number = event.entity OFFSET 0) AS entity"
                 + " WHERE revision > deleted ORDER BY n");
-        findMark = connection.prepareStatement(
-                "SELECT CASE WHEN xact < pg_snapshot_xmin(pg_current_snapshot()) THEN xact || '.' || position ELSE '' END"
-                        + " FROM event ORDER BY xact DESC, position DESC LIMIT 1");
+        findMark = connection.prepareStatement(FIND_MARK);
         findLast = connection.prepareStatement(FIND_LAST);
         findLastBelow = connection.prepareStatement(
                 "SELECT xact::text::bigint AS label, position FROM event WHERE xact < ?::xid8 ORDER BY xact DESC, position DESC LIMIT 1");
-        findNumbered = connection.prepareStatement("SELECT virtualtransaction, transactionid::text::bigint"
-                + " FROM pg_locks WHERE locktype = 'transactionid' AND mode = 'ExclusiveLock' AND granted");
-        findLocking = connection.prepareStatement("SELECT virtualtransaction FROM pg_locks WHERE locktype = 'relation'"
-                + " AND database = (SELECT oid FROM pg_database WHERE datname = current_database())"
-                + " AND relation IN ('entity'::regclass, 'event'::regclass)");
     }
 
     FeedPage read(Slices slices, String prefix, String cursor, int max) throws SQLException {
         requireOwnLabels();
-        var from = Position.of(cursor, system);
+        var from = Position.of(cursor, labels.system());
         var wanted = new Wanted(slices, prefix, max);
-        var page = reads.inTransaction(() -> read(wanted, from, horizon(from, Set.of()).below));
-        if (!page.isHeldUp) return page.found;
-        var unrelated = unrelated();
-        var second = reads.inTransaction(() -> read(wanted, from, horizon(from, unrelated).below));
-        return second.isHeldUp ? delayed(second) : second.found;
+        var page = reads.inTransaction(() -> read(wanted, from, horizon(from).below));
+        if (page.isHeldUp && isUnrelated(page.horizon))
+            page = reads.inTransaction(() -> read(wanted, from, horizon(from).below));
+        return page.isHeldUp ? delayed(page) : page.found;
     }
 
     /** Each writer delays the events briefly, or for longer if its process is paused. */
     private FeedPage delayed(Page page) {
         var found = page.found;
         return new FeedPage(
-                found.events(), found.damaged(), found.next(), found.isLast(), delay.millisAt(page.horizon));
+                found.events(),
+                found.damaged(),
+                found.next(),
+                found.isLast(),
+                running.millisBehind(page.horizon - labels.offset()));
     }
 
     /** Lists the next events of all entities, without their contents. */
     Tail tail(Position from) throws SQLException {
         requireOwnLabels();
-        var first = list(from, Set.of());
-        if (!first.isHeldUp()) return first.toTail(system, 0);
-        var second = list(from, unrelated());
-        return second.toTail(system, second.isHeldUp() ? delay.millisAt(second.horizon.below) : 0);
+        var listing = list(from);
+        if (listing.isHeldUp() && isUnrelated(listing.horizon.below)) listing = list(from);
+        return listing.toTail(
+                labels, listing.isHeldUp() ? running.millisBehind(listing.horizon.below - labels.offset()) : 0);
     }
 
-    private Listing list(Position from, Set<Integer> unrelated) throws SQLException {
-        bind(findKeys, unrelated);
+    private Listing list(Position from) throws SQLException {
+        findKeys.setObject(1, running.unrelated());
         findKeys.setString(2, Long.toString(from.xact));
         findKeys.setLong(3, from.position);
         try (var rows = withOnePlan(findKeys)) {
@@ -168,17 +171,18 @@ final class PostgresFeed {
 
     /** Returns the position of the last event, or an empty string while a transaction that could add an earlier one is running. */
     String changeMark() throws SQLException {
+        findMark.setObject(1, running.unrelated());
         try (var rows = findMark.executeQuery()) {
-            return rows.next() ? PostgresReads.text(rows, 1) : "";
+            rows.next();
+            return PostgresReads.text(rows, 1);
         }
     }
 
     /** Returns the position of the last event below the horizon. */
     Position lastAvailable() throws SQLException {
-        requireOwnLabels();
-        var unrelated = unrelated();
+        hasPassed(last());
         return reads.inTransaction(() -> {
-            findLastBelow.setString(1, Long.toString(horizon(Position.START, unrelated).below));
+            findLastBelow.setString(1, Long.toString(horizon(Position.START).below));
             return position(findLastBelow);
         });
     }
@@ -188,10 +192,9 @@ final class PostgresFeed {
      * server crashes and uses the ids of transactions without events again.
      */
     String end() throws SQLException {
-        requireOwnLabels();
-        var unrelated = unrelated();
-        var end = reads.inTransaction(() -> Math.min(horizon(Position.START, unrelated).below, lastEvent().xact + 1));
-        return new Position(end, 0).toCursor(system);
+        hasPassed(last());
+        var end = reads.inTransaction(() -> Math.min(horizon(Position.START).below, lastEvent().xact + 1));
+        return new Position(end, 0).toCursor(labels.system());
     }
 
     /** Returns the label of the last stored event. */
@@ -202,14 +205,27 @@ final class PostgresFeed {
 
     /** Returns whether the events with this label are below the horizon. */
     boolean hasPassed(long label) throws SQLException {
-        return horizon(Position.START, unrelated()).below > label;
+        requireOwnLabels();
+        var below = horizon(Position.START).below;
+        return below > label || isUnrelated(below) && horizon(Position.START).below > label;
+    }
+
+    /** Names the transaction for which stored events wait. */
+    Optional<Risk> risk() throws SQLException {
+        return hasPassed(last())
+                ? Optional.empty()
+                : running.riskOf(horizon(Position.START).below - labels.offset(), connection);
+    }
+
+    private boolean isUnrelated(long horizon) throws SQLException {
+        return running.isUnrelated(horizon - labels.offset(), connection);
     }
 
     private Page read(Wanted wanted, Position from, long horizon) throws SQLException {
         // The usual case of an idle reader. The server plans the query for the rows anew for each execution.
         var last = lastEvent();
         if (!last.isAfter(from))
-            return new Page(new FeedPage(List.of(), List.of(), from.toCursor(system), true), false, horizon);
+            return new Page(new FeedPage(List.of(), List.of(), from.toCursor(labels.system()), true), false, horizon);
         var limit = ask(wanted, from, horizon);
         var events = new ArrayList<StoredEvent>();
         var damaged = new ArrayList<DamagedRecord>();
@@ -230,7 +246,9 @@ final class PostgresFeed {
         var isMoreBeyond = !isFull && last.xact >= horizon;
         var isLast = !isFull && (seen == 0 || !isMoreBeyond);
         return new Page(
-                new FeedPage(events, damaged, reached.toCursor(system), isLast), isMoreBeyond && seen == 0, horizon);
+                new FeedPage(events, damaged, reached.toCursor(labels.system()), isLast),
+                isMoreBeyond && seen == 0,
+                horizon);
     }
 
     /** Sets the parameters of the query and returns the maximum number of rows. */
@@ -263,38 +281,20 @@ final class PostgresFeed {
     }
 
     /** Returns the horizon in the snapshot of the current transaction. */
-    private Horizon horizon(Position from, Set<Integer> unrelated) throws SQLException {
-        bind(findHorizon, unrelated);
+    private Horizon horizon(Position from) throws SQLException {
+        if (labels.isLeftBehind(from.xact))
+            throw new LostCursor(
+                    from.toCursor(labels.system()),
+                    "it is from another server, which had later events than this one has got");
+        findHorizon.setObject(1, running.unrelated());
         try (var rows = findHorizon.executeQuery()) {
             var horizon = Horizon.of(rows);
             if (from.xact > horizon.unassigned)
                 throw new LostCursor(
-                        from.toCursor(system),
+                        from.toCursor(labels.system()),
                         url + " is at transaction " + horizon.unassigned + ", so it was reset to an earlier state");
             return horizon;
         }
-    }
-
-    private static void bind(PreparedStatement withHorizon, Set<Integer> unrelated) throws SQLException {
-        withHorizon.setObject(1, unrelated.stream().mapToInt(Integer::intValue).toArray());
-    }
-
-    /**
-     * Returns the transactions that had an id and afterwards held no lock on the tables. If a later snapshot still lists one as running, it
-     * held all its locks during both queries and is not a writer of events. A transaction with savepoints has several ids, of which a
-     * snapshot lists the first.
-     */
-    private Set<Integer> unrelated() throws SQLException {
-        var transactions = new HashMap<Integer, String>();
-        try (var rows = findNumbered.executeQuery()) {
-            while (rows.next()) transactions.put((int) rows.getLong(2), PostgresReads.text(rows, 1));
-        }
-        var locking = new HashSet<String>();
-        try (var rows = findLocking.executeQuery()) {
-            while (rows.next()) locking.add(PostgresReads.text(rows, 1));
-        }
-        transactions.values().removeAll(locking);
-        return Set.copyOf(transactions.keySet());
     }
 
     private Position lastEvent() throws SQLException {
@@ -307,16 +307,10 @@ final class PostgresFeed {
         }
     }
 
-    /** Throws {@link NotServing} if the events wait for a {@link Relabelling}. */
-    void requireOwnLabels() throws SQLException {
-        if (!system.isEmpty()) return;
-        try (var rows = findOrigin.executeQuery()) {
-            if (!rows.next() || rows.getBoolean(3))
-                throw new NotServing(
-                        url + ": the events were stored on another server, whose transaction ids do not define"
-                                + " their order here: run \"parvi store migrate\"");
-            system = Long.toString(rows.getLong(1));
-        }
+    /** Throws {@link NotServing} until a node or a migration has recorded the last move. */
+    private void requireOwnLabels() throws SQLException {
+        if (labels.hasMoved()) labels = FeedLabels.read(connection);
+        if (labels.hasMoved()) throw new NotServing(url + ": " + FeedLabels.UNRECORDED_MOVE);
     }
 
     /**
@@ -337,9 +331,9 @@ final class PostgresFeed {
             return isMoreBeyond && events.isEmpty();
         }
 
-        Tail toTail(String system, long delayMillis) {
+        Tail toTail(FeedLabels labels, long delayMillis) {
             var isLast = events.size() < ROWS_MAX && (events.isEmpty() || !isMoreBeyond);
-            return new Tail(events, system, horizon.unassigned, isLast, delayMillis);
+            return new Tail(events, labels, horizon.unassigned, isLast, delayMillis);
         }
     }
 
@@ -348,7 +342,7 @@ final class PostgresFeed {
      *
      * @param unassigned the first transaction id that is not assigned yet
      */
-    record Tail(List<Key> events, String system, long unassigned, boolean isLast, long delayMillis) {
+    record Tail(List<Key> events, FeedLabels labels, long unassigned, boolean isLast, long delayMillis) {
         boolean isFull() {
             return events.size() == ROWS_MAX;
         }

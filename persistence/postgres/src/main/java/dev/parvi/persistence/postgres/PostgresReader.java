@@ -2,6 +2,7 @@ package dev.parvi.persistence.postgres;
 
 import dev.parvi.persistence.postgres.PostgresConnections.Session;
 import dev.parvi.persistence.sql.ReaderPool;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The connection of a reader thread, opened when it is needed. */
 final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
     private final PostgresConnections connections;
-    private final WriterWait delay;
+    private final RunningTransactions running;
     private final StandbyBarrier barrier;
     private final Runnable onConnected;
     private final boolean verifySnapshots;
@@ -21,12 +22,12 @@ final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
 
     PostgresReader(
             PostgresConnections connections,
-            WriterWait delay,
+            RunningTransactions running,
             StandbyBarrier barrier,
             Runnable onConnected,
             boolean verifySnapshots) {
         this.connections = connections;
-        this.delay = delay;
+        this.running = running;
         this.barrier = barrier;
         this.onConnected = onConnected;
         this.verifySnapshots = verifySnapshots;
@@ -41,10 +42,24 @@ final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
         session = opened;
         if (abandoned != null) opened.end(abandoned);
         abandoned = null;
+        running.forget();
         onConnected.run();
-        ready = new PostgresReads(opened.connection, connections.url(), delay, verifySnapshots);
+        // A node without commands must continue its feed too.
+        if (connections.hasWritten()) FeedLabels.continueOn(opened.connection);
+        opened.connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+        ready = new PostgresReads(opened.connection, connections.url(), running, verifySnapshots);
         reads = ready;
         return ready;
+    }
+
+    @Override
+    public void connect() throws SQLException {
+        connected();
+    }
+
+    @Override
+    public boolean isConnected() {
+        return reads != null;
     }
 
     @Override

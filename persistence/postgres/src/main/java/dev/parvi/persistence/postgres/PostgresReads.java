@@ -40,22 +40,23 @@ final class PostgresReads extends SqlReads {
     private final PostgresFeed feed;
     private final PreparedStatement findRange;
 
-    PostgresReads(Connection connection, PostgresUrl url, WriterWait delay, boolean verifySnapshots)
+    PostgresReads(Connection connection, PostgresUrl url, RunningTransactions running, boolean verifySnapshots)
             throws SQLException {
         super(url, connection, verifySnapshots, DIALECT);
         this.connection = connection;
         findEvents.setFetchSize(FETCH_SIZE);
         findSnapshots.setFetchSize(1);
         findKeys.setFetchSize(50 * FETCH_SIZE);
-        feed = new PostgresFeed(connection, url, delay, this);
+        feed = new PostgresFeed(connection, url, running, this);
         findRange = connection.prepareStatement("SELECT revision, writer, record, checksum FROM event"
                 + " WHERE entity = (SELECT number FROM entity WHERE id = ? AND deleted < ?)"
                 + " AND revision BETWEEN (SELECT ?::bigint) AND (SELECT ?::bigint) AND " + IS_SMALL
                 + " ORDER BY revision");
     }
 
-    List<Risk> risks() throws SQLException {
-        return PostgresRisks.of(connection);
+    List<Risk> risks(boolean hasLapsed) throws SQLException {
+        return Stream.concat(PostgresRisks.of(connection, hasLapsed).stream(), feed.risk().stream())
+                .toList();
     }
 
     /** Reads a short range of small events in one round trip. Returns none unless it has all, because only a replay can say why. */

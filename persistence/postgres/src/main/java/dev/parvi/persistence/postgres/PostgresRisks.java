@@ -1,29 +1,44 @@
 package dev.parvi.persistence.postgres;
 
 import dev.parvi.persistence.RiskKind;
+import dev.parvi.persistence.sql.SqlReads;
 import dev.parvi.protobuf.Risk;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Tests the settings of the server on which acknowledged commands depend. Each session sets {@code synchronous_commit} itself. */
 final class PostgresRisks {
     /** By major version, the first release that waits for its standby from its start on. */
     private static final Map<Integer, Integer> SAFE_RELEASES = Map.of(13, 21, 14, 18, 15, 13, 16, 9, 17, 5);
 
+    /** The receivers of the WAL that cannot be promoted. Each role sees these columns. */
+    private static final String FIND_OTHER_RECEIVERS =
+            "SELECT lower(application_name) FROM pg_stat_replication WHERE application_name IN ('pg_receivewal', 'barman_receive_wal')"
+                    + " OR pid IN (SELECT active_pid FROM pg_replication_slots WHERE slot_type = 'logical')";
+
+    private static final String STRICT =
+            "Under Patroni, set synchronous_mode and synchronous_mode_strict; under CloudNativePG, dataDurability: required.";
+
     private PostgresRisks() {}
 
-    static List<Risk> of(Connection connection) throws SQLException {
+    static List<Risk> of(Connection connection, boolean hasLapsed) throws SQLException {
         try (var find = connection.prepareStatement("SELECT current_setting('fsync')::bool,"
-                        + " current_setting('full_page_writes')::bool, current_setting('synchronous_standby_names') <> '',"
+                        + " current_setting('full_page_writes')::bool, current_setting('synchronous_standby_names'),"
                         + " current_setting('server_version_num')::int");
                 var row = find.executeQuery()) {
             row.next();
             var risks = new ArrayList<Risk>();
             risks.add(durability(row.getBoolean(1), row.getBoolean(2)));
-            risks.addAll(failover(row.getBoolean(3), row.getInt(4)));
+            var standbys = StandbyNames.parse(SqlReads.text(row, 3));
+            risks.add(copies(
+                    standbys,
+                    Queries.all(connection, FIND_OTHER_RECEIVERS, each -> SqlReads.text(each, 1)),
+                    hasLapsed));
+            if (!standbys.names().isEmpty()) release(row.getInt(4)).ifPresent(risks::add);
             return risks;
         }
     }
@@ -33,23 +48,41 @@ final class PostgresRisks {
         var setting = syncs ? "full_page_writes" : "fsync";
         return RiskKind.UNSYNCED_COMMITS.found(
                 "PostgreSQL has " + setting + " = off: a power loss can lose or damage acknowledged commands",
-                "Set " + setting + " = on.");
+                "Set " + setting + " = on, or accept this risk if your provider stores commits in another way.");
     }
 
-    static List<Risk> failover(boolean hasStandby, int version) {
-        if (!hasStandby)
-            return List.of(RiskKind.SINGLE_COPY.found(
+    static Risk copies(StandbyNames standbys, List<String> otherReceivers, boolean hasLapsed) {
+        var names = standbys.names();
+        var other = otherReceivers.stream().filter(names::contains).findAny();
+        if (names.isEmpty())
+            return RiskKind.SINGLE_COPY.found(
                     "PostgreSQL has no synchronous standby: a failover loses acknowledged commands",
-                    "Set synchronous_standby_names, or accept this risk if your provider replicates the disk."));
-        var replicated = RiskKind.SINGLE_COPY.absent("commits wait for a synchronous standby");
+                    "Set synchronous_standby_names, or accept this risk if your provider replicates the disk. "
+                            + STRICT);
+        if (names.contains("*") || other.isPresent())
+            return RiskKind.SINGLE_COPY.found(
+                    "synchronous_standby_names has " + other.orElse("*")
+                            + ", so a subscriber or an archiver can confirm commits that no standby has",
+                    "Name only standbys that can be promoted. Patroni sets * while it has none: bring one back.");
+        if (hasLapsed)
+            return RiskKind.SINGLE_COPY.found(
+                    "PostgreSQL has stopped waiting for its standby within the last day, and may do so before the next failover",
+                    STRICT);
+        if (standbys.needed() < names.size())
+            return RiskKind.SINGLE_COPY.found(
+                    "commits wait for " + standbys.needed() + " of " + names.size()
+                            + " standbys: a failover to another one loses acknowledged commands",
+                    "Accept this risk if your failover compares the standbys, as Patroni's quorum mode and CloudNativePG's failoverQuorum do.");
+        return RiskKind.SINGLE_COPY.absent("commits wait for a synchronous standby");
+    }
+
+    static Optional<Risk> release(int version) {
         var major = version / 10_000;
         int safe = SAFE_RELEASES.getOrDefault(major, 0);
-        if (version % 10_000 >= safe) return List.of(replicated);
-        return List.of(
-                replicated,
-                RiskKind.OLD_POSTGRES.found(
-                        "PostgreSQL " + major + "." + version % 10_000
-                                + " may not wait for its standby just after its start: a failover then loses acknowledged commands",
-                        "Update to " + major + "." + safe + " or newer."));
+        if (version % 10_000 >= safe) return Optional.empty();
+        return Optional.of(RiskKind.OLD_POSTGRES.found(
+                "PostgreSQL " + major + "." + version % 10_000
+                        + " may not wait for its standby just after its start: a failover then loses acknowledged commands",
+                "Update to " + major + "." + safe + " or newer."));
     }
 }

@@ -1,15 +1,23 @@
 package dev.parvi.persistence.postgres;
 
 import dev.parvi.persistence.UnusableStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates and migrates the tables with the numbered scripts beside this class. */
 final class PostgresSchema {
     /** The version of the newest script. */
     static final int VERSION = 4;
 
+    private static final Logger LOG = LoggerFactory.getLogger(PostgresSchema.class);
     private static final String HISTORY = "schema_history";
     /** An arbitrary number for this lock in the database. */
     private static final long ADVISORY_LOCK = 0x7061727669L;
@@ -28,10 +36,45 @@ final class PostgresSchema {
             lock.execute();
             // The lock is released with the connection.
             flyway().migrate();
-            connection.setSchema(connections.settings().schema());
-            Relabelling.run(connection);
+            prepareMoves(connection);
         } catch (SQLException | FlywayException failure) {
             throw new UnusableStore(PostgresFailure.sentence(connections.url(), failure), failure);
+        }
+    }
+
+    /** Until now, nothing has kept nodes of an earlier release from writing after a move. */
+    private static void prepareMoves(Connection connection) throws SQLException {
+        var isInstalled = Queries.isTrue(connection, FeedLabels.IS_INSTALLED);
+        var isCurrent = isInstalled
+                && Queries.isTrue(
+                        connection,
+                        "proconfig = ARRAY['search_path=' || current_setting('search_path')] FROM pg_proc WHERE oid = to_regproc('continue_feed')");
+        var hasMoved = FeedLabels.read(connection).hasMoved();
+        connection.setAutoCommit(false);
+        if (!isCurrent
+                && Queries.isTrue(
+                        connection, "pg_has_role(relowner, 'USAGE') FROM pg_class WHERE oid = 'event'::regclass"))
+            install(connection);
+        if (hasMoved && !isInstalled) {
+            LOG.warn(
+                    "The tables have moved to this server; reading all events once, to find those that consumers would miss");
+            SkippedEvents.relabel(connection);
+        } else if (hasMoved) FeedLabels.continueOn(connection);
+        connection.commit();
+    }
+
+    /** Running nodes queue behind a wait for the table, so it must be short. They lock {@code entity} first. */
+    private static void install(Connection connection) throws SQLException {
+        try (var script = Objects.requireNonNull(PostgresSchema.class.getResourceAsStream("moves.psql"));
+                var statement = connection.createStatement()) {
+            statement.execute("SET LOCAL lock_timeout = '3s'; LOCK TABLE entity, event IN SHARE ROW EXCLUSIVE MODE");
+            statement.execute(new String(script.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        } catch (SQLException failure) {
+            if (!"55P03".equals(failure.getSQLState())) throw failure;
+            throw new SQLException(
+                    "a long transaction or a vacuum has locked the tables: migrate again when it has ended", failure);
         }
     }
 
@@ -73,6 +116,7 @@ final class PostgresSchema {
         return Flyway.configure(PostgresSchema.class.getClassLoader())
                 .dataSource(connections.unlimited())
                 .schemas(connections.settings().schema())
+                .initSql(PostgresConnections.WITHOUT_TIME_LIMITS)
                 .table(HISTORY)
                 .locations("classpath:dev/parvi/persistence/postgres")
                 .loggers("slf4j")

@@ -1,9 +1,10 @@
 package dev.parvi.persistence.postgres;
 
-import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.PersistenceSettings;
+import dev.parvi.persistence.sql.ConnectionPool;
 import dev.parvi.persistence.sql.ReaderPool;
 import dev.parvi.persistence.sql.SqlStore;
 import dev.parvi.persistence.sql.StoreThreads;
@@ -13,10 +14,12 @@ import dev.parvi.protobuf.Risk;
 import dev.parvi.tasks.Daemons;
 import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -37,7 +40,9 @@ final class PostgresStore extends SqlStore<PostgresReads> {
     private static final int NAME_BYTES_MAX = 2_000;
 
     private final PostgresConnections connections;
-    private final List<PostgresWriter> writers = new ArrayList<>();
+    private final ConnectionPool<PostgresWriter> writers;
+    private final StandbyBarrier barrier;
+    private final List<WriterLane> lanes = new ArrayList<>();
     private final List<Thread> writerThreads = new ArrayList<>();
     private final ReaderPool<PostgresReads> readers;
     private final SharedFeed feed;
@@ -45,18 +50,22 @@ final class PostgresStore extends SqlStore<PostgresReads> {
     private PostgresStore(PostgresConnections connections, PersistenceSettings settings, PostgresTables.Fence fence) {
         super(WriteQueue.withLanes(settings, connections.settings().writers(), GROUP_BYTES_MAX));
         this.connections = connections;
-        var delay = new WriterWait();
-        var barrier =
-                new StandbyBarrier(connections.url(), connections.settings().readers());
-        var readers = Stream.generate(() ->
-                        new PostgresReader(connections, delay, barrier, this::onConnected, settings.verifySnapshots()))
+        this.writers = new ConnectionPool<>(
+                Stream.generate(() -> new PostgresWriter(connections, fence, counters, roster))
+                        .limit(connections.settings().writers())
+                        .toList(),
+                () -> readers().yieldConnection());
+        var running = new RunningTransactions();
+        this.barrier = new StandbyBarrier(connections, running);
+        var readers = Stream.generate(() -> new PostgresReader(
+                        connections, running, barrier, this::onConnected, settings.verifySnapshots()))
                 .limit(connections.settings().readers())
                 .toList();
-        this.readers = new ReaderPool<>(readers, settings.readerQueueMax());
+        this.readers = new ReaderPool<>(readers, settings.readerQueueMax(), writers::yieldOne);
         this.feed = new SharedFeed(this.readers);
         for (var lane = 0; lane < connections.settings().writers(); lane++) {
-            var writer = new PostgresWriter(queue.lane(lane), connections, fence, counters, roster);
-            writers.add(writer);
+            var writer = new WriterLane(queue.lane(lane), writers);
+            lanes.add(writer);
             writerThreads.add(Daemons.of("parvi-store-writer-" + (lane + 1), writer));
         }
         writerThreads.forEach(Thread::start);
@@ -91,15 +100,18 @@ final class PostgresStore extends SqlStore<PostgresReads> {
         return readers;
     }
 
-    /** A position is recovered before it is written. {@link Relabelling} needs the positions as they were in the dump. */
     @Override
-    public CompletableFuture<Long> recover(String entity) {
-        if (!entity.startsWith(DataKind.POSITIONS.prefix())) return head(entity);
-        return readers.read(reads -> {
-                    reads.feed().requireOwnLabels();
-                    return entity;
-                })
-                .thenCompose(this::head);
+    public long serverChanges() {
+        return connections.serverChanges();
+    }
+
+    @Override
+    public Map<String, Long> skippedEvents(boolean addsAgain) {
+        try (var connection = connections.openPlain()) {
+            return addsAgain ? SkippedEvents.relabel(connection) : SkippedEvents.find(connection);
+        } catch (SQLException failure) {
+            throw new NotServing(PostgresFailure.sentence(connections.url(), failure), failure);
+        }
     }
 
     @Override
@@ -142,13 +154,13 @@ final class PostgresStore extends SqlStore<PostgresReads> {
 
     @Override
     public Stats stats() {
-        var stalled = writers.stream().map(PostgresWriter::stalled).max(Comparator.naturalOrder());
+        var stalled = lanes.stream().map(WriterLane::stalled).max(Comparator.naturalOrder());
         return counters.toStats(queue.unanswered(), stalled.orElse(Duration.ZERO));
     }
 
     @Override
     public List<Risk> risks() {
-        return readers.read(PostgresReads::risks).join();
+        return readers.read(reads -> reads.risks(barrier.hasLapsed())).join();
     }
 
     /** Always empty: after an interruption or the loss of its disk, the server is asked again, and its answer counts. */
@@ -166,6 +178,7 @@ final class PostgresStore extends SqlStore<PostgresReads> {
                 LOG.error(
                         "{}: the server does not respond, so the store stays open; writes without an acknowledgement may be lost",
                         connections.url());
+        writers.close();
         readers.close();
     }
 

@@ -4,6 +4,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.persistence.StoreCounters;
 import dev.parvi.persistence.postgres.PostgresConnections.Session;
+import dev.parvi.persistence.sql.ConnectionPool;
 import dev.parvi.persistence.sql.RosterCheck;
 import dev.parvi.persistence.sql.WriteQueue;
 import dev.parvi.persistence.sql.WriteTask;
@@ -11,20 +12,20 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread of one lane: stores a group of tasks in one transaction, and then completes their futures. */
-final class PostgresWriter implements Runnable {
+/** Stores a group of tasks in one transaction, and then completes their futures. */
+final class PostgresWriter implements ConnectionPool.Holder {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresWriter.class);
 
     private static final int TRIES_MAX = 5;
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
 
-    private final WriteQueue.Lane lane;
     private final PostgresConnections connections;
     private final PostgresTables.Fence fence;
     private final StoreCounters counters;
@@ -34,42 +35,36 @@ final class PostgresWriter implements Runnable {
     private @Nullable PostgresTables tables;
     private @Nullable Session abandoned;
     private long lastWarningAt = System.nanoTime() - WARNING_INTERVAL.toNanos();
-    private volatile long busySince;
+    private Consumer<List<WriteTask<?>>> onDone = group -> {};
 
     PostgresWriter(
-            WriteQueue.Lane lane,
-            PostgresConnections connections,
-            PostgresTables.Fence fence,
-            StoreCounters counters,
-            RosterCheck roster) {
+            PostgresConnections connections, PostgresTables.Fence fence, StoreCounters counters, RosterCheck roster) {
         this.roster = roster;
-        this.lane = lane;
+
         this.connections = connections;
         this.fence = fence;
         this.counters = counters;
     }
 
-    /** Runs until the queue is closed and this lane is empty. */
-    @Override
-    public void run() {
-        for (var group = lane.take(); !group.isEmpty(); group = lane.take()) {
-            busySince = System.nanoTime();
-            try {
-                write(group);
-            } catch (Throwable unexpected) {
-                LOG.error("a writer failed and continues", unexpected);
-                drop();
-                for (var task : group) task.fail(new OutcomeUnknown("the store's writer failed", unexpected));
-            } finally {
-                busySince = 0;
-            }
+    void store(List<WriteTask<?>> group, WriteQueue.Lane lane) {
+        onDone = lane::done;
+        try {
+            write(group);
+        } catch (Throwable unexpected) {
+            LOG.error("a writer failed and continues", unexpected);
+            drop();
+            for (var task : group) task.fail(new OutcomeUnknown("the store's writer failed", unexpected));
         }
-        disconnect();
     }
 
-    Duration stalled() {
-        var since = busySince;
-        return since == 0 ? Duration.ZERO : Duration.ofNanos(Math.max(0, System.nanoTime() - since));
+    @Override
+    public void connect() throws SQLException {
+        connected();
+    }
+
+    @Override
+    public boolean isConnected() {
+        return tables != null;
     }
 
     private void write(List<WriteTask<?>> group) {
@@ -195,7 +190,7 @@ final class PostgresWriter implements Runnable {
     }
 
     private void answer(List<WriteTask<?>> group) {
-        lane.done(group);
+        onDone.accept(group);
         for (var task : group) if (!task.answer()) counters.onFailed(1);
     }
 
@@ -209,7 +204,7 @@ final class PostgresWriter implements Runnable {
     }
 
     private void fail(List<WriteTask<?>> group, RuntimeException failing) {
-        lane.done(group);
+        onDone.accept(group);
         counters.onFailed(group.size());
         for (var task : group) task.fail(failing);
     }
@@ -228,6 +223,7 @@ final class PostgresWriter implements Runnable {
             opened.end(abandoned);
             abandoned = null;
         }
+        FeedLabels.continueOn(opened.connection);
         ready = new PostgresTables(opened.connection, fence, roster);
         tables = ready;
         return ready;
@@ -253,7 +249,8 @@ final class PostgresWriter implements Runnable {
         tables = null;
     }
 
-    private void disconnect() {
+    @Override
+    public void disconnect() {
         try {
             if (session != null) session.close();
         } catch (SQLException gone) {

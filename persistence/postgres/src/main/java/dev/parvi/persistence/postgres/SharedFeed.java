@@ -58,7 +58,9 @@ final class SharedFeed {
     }
 
     private synchronized boolean isBehind(String prefix, String cursor) {
-        return known != null && !known.events.covers(prefix, Position.of(cursor, known.tail.system()));
+        return known != null
+                && !known.events.covers(
+                        prefix, Position.of(cursor, known.tail.labels().system()));
     }
 
     private CompletableFuture<FeedPage> readAlone(Slices slices, String prefix, String cursor, int max) {
@@ -71,19 +73,21 @@ final class SharedFeed {
         synchronized (this) {
             if (known == null) return readAlone(slices, prefix, cursor, max);
             tail = known.tail;
-            var from = Position.of(cursor, tail.system());
+            var from = Position.of(cursor, tail.labels().system());
             selection = known.events.select(slices, prefix, from, max);
             // The list has had no readers for a while, and need not catch up.
             var isOutdated = tail.isFull() && from.isAfter(known.events.end());
             if (isOutdated) clear();
-            if (selection == null || isOutdated || from.xact() > tail.unassigned())
-                return readAlone(slices, prefix, cursor, max);
+            if (selection == null
+                    || isOutdated
+                    || from.xact() > tail.unassigned()
+                    || tail.labels().isLeftBehind(from.xact())) return readAlone(slices, prefix, cursor, max);
         }
         var isLast = !selection.isFull() && tail.isLast();
         var empty = new FeedPage(
                 List.of(),
                 List.of(),
-                selection.next().toCursor(tail.system()),
+                selection.next().toCursor(tail.labels().system()),
                 isLast,
                 isLast ? tail.delayMillis() : 0);
         return selection.events().isEmpty()

@@ -2,6 +2,7 @@ package dev.parvi.persistence.postgres;
 
 import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.postgres.PostgresConnections.Session;
+import dev.parvi.persistence.sql.SqlReads;
 import dev.parvi.tasks.Daemons;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,22 +30,32 @@ import org.jspecify.annotations.Nullable;
 final class StandbyBarrier {
     /**
      * Only a transaction that has an id and has written WAL waits for the standby. A transactional message does both. It needs no privilege, is
-     * allowed in a read-only transaction, and locks no table, so the feed does not wait for it.
+     * allowed in a read-only transaction, and locks no rows, so the feed does not wait for it. It is left out if the events are the same as before the last confirmed commit.
      */
-    private static final String COMMIT = "SELECT pg_logical_emit_message(true, 'parvi', '')";
+    private static final String COMMIT =
+            "SELECT mark, CASE WHEN mark = '' OR mark <> confirmed THEN pg_logical_emit_message(true, 'parvi', '') END"
+                    + " FROM (" + PostgresFeed.FIND_MARK
+                    + " OFFSET 0) AS visible, (SELECT ?::text) AS known(confirmed)";
+
+    private static final Duration LAPSE_KEPT = Duration.ofDays(1);
 
     private static final long SETTING_KEPT_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private final PostgresUrl url;
+    private final PostgresConnections connections;
+    private final RunningTransactions running;
     /** Its threads end when they are idle, so it needs no shutdown. */
     private final ThreadPoolExecutor answers;
     /** The answers that wait for the next commit, by {@link Session#server}. A server has an entry while a reader commits there. */
     private final Map<Long, List<Held>> waiting = new HashMap<>();
 
     private volatile @Nullable Setting setting;
+    private volatile Confirmed confirmed = new Confirmed(0, "");
+    private volatile long lapseEndsAt = System.nanoTime();
 
-    StandbyBarrier(PostgresUrl url, int threads) {
-        this.url = url;
+    StandbyBarrier(PostgresConnections connections, RunningTransactions running) {
+        this.connections = connections;
+        this.running = running;
+        var threads = connections.settings().readers();
         this.answers = new ThreadPoolExecutor(
                 threads,
                 threads,
@@ -54,6 +65,8 @@ final class StandbyBarrier {
                 Daemons.numbered("parvi-store-answer"));
         answers.allowCoreThreadTimeOut(true);
     }
+
+    private record Confirmed(long server, String mark) {}
 
     private record Held(Runnable answer, CompletableFuture<?> future) {}
 
@@ -66,12 +79,22 @@ final class StandbyBarrier {
         if (known != null && known.server == session.server && now - known.readAtNanos < SETTING_KEPT_NANOS)
             return known.hasStandby;
         try (var find = session.connection.prepareStatement(
-                        "SELECT current_setting('synchronous_standby_names') <> ''");
+                        "SELECT current_setting('synchronous_standby_names') <> '', current_setting('transaction_read_only')::bool");
                 var row = find.executeQuery()) {
             var hasStandby = row.next() && row.getBoolean(1);
+            connections.requireWritable(row.getBoolean(2));
+            if (known != null && known.server == session.server && known.hasStandby && !hasStandby)
+                lapseEndsAt = now + LAPSE_KEPT.toNanos();
+            // A commit without a standby has confirmed nothing.
+            if (!hasStandby) confirmed = new Confirmed(0, "");
             setting = new Setting(session.server, hasStandby, now);
             return hasStandby;
         }
+    }
+
+    /** Returns whether the server has stopped waiting for its standby at some time in the last day. */
+    boolean hasLapsed() {
+        return System.nanoTime() - lapseEndsAt < 0;
     }
 
     /**
@@ -99,10 +122,16 @@ final class StandbyBarrier {
         return true;
     }
 
-    private static void commit(Session session) throws SQLException {
+    private void commit(Session session) throws SQLException {
         try (var commit = session.connection.prepareStatement(COMMIT)) {
-            commit.execute();
-            PostgresConnections.requireReplicated(commit.getWarnings());
+            var known = confirmed;
+            commit.setObject(1, running.unrelated());
+            commit.setString(2, known.server == session.server ? known.mark : "");
+            try (var row = commit.executeQuery()) {
+                PostgresConnections.requireReplicated(commit.getWarnings());
+                row.next();
+                confirmed = new Confirmed(session.server, SqlReads.text(row, 1));
+            }
         }
         session.onUsed();
     }
@@ -121,7 +150,9 @@ final class StandbyBarrier {
     /** Also fails the answers that have arrived meanwhile, because no reader is left to commit for them. */
     private void fail(long server, List<Held> group, Throwable cause) {
         var failure = new NotServing(
-                PostgresFailure.sentence(url, cause) + " (while a read waited for the synchronous standby)", cause);
+                PostgresFailure.sentence(connections.url(), cause)
+                        + " (while a read waited for the synchronous standby)",
+                cause);
         for (var each : List.of(group, takeAll(server)))
             each.forEach(held -> held.future.completeExceptionally(failure));
     }

@@ -5,7 +5,7 @@
  * rows of all its entities in a fixed order, compares the heads, and stores the events together with the new heads.
  *
  * <p>A write takes this path: {@code SqlStore} adds a {@code WriteTask} to the bounded {@code WriteQueue}. An entity always uses the
- * same lane, and each lane has one {@code PostgresWriter} with one connection. The writer takes the waiting tasks and stores them in one
+ * same lane, and each lane borrows a {@code PostgresWriter} with its connection. The writer takes the waiting tasks and stores them in one
  * round trip if all are appends ({@code FencedAppends}), and otherwise in three: lock and read, write, commit. Reads use
  * separate threads and connections ({@code PostgresReader}).
  *
@@ -17,16 +17,15 @@
  * writer needs no barrier, even if it stores nothing: its row locks are written to the WAL, so its commit waits for the standby.
  *
  * <p>{@code PostgresFeed} returns all events in the order of their labels, below every writer that may still commit. Readers at its end
- * share one query through {@code SharedFeed}. {@code Relabelling} keeps this order and the cursors of consumers when a dump is
- * restored on another server.
+ * share one query through {@code SharedFeed}. {@code FeedLabels} and {@code moves.psql} keep this order and all cursors when the tables
+ * move to another server.
  *
  * <p>{@code PostgresConnections} opens connections and avoids waits for a server that is unavailable. {@code PostgresSchema} creates the tables and
  * refuses those of another version.
  *
- * <p>The label of an event is the number of its transaction, or the label of the entity's previous event if that is greater: the
+ * <p>The label of an event is the number of its transaction plus an offset, or the label of the entity's previous event if that is greater: the
  * transaction with the lower number may store the later event. {@code pg_snapshot_xmin} alone would be a limit that any long transaction of
- * the server delays. So a delayed reader reads {@code pg_locks} twice before it takes its snapshot: twice, because that view collects weak
- * locks before the others, and before, because a commit releases its locks one by one.
+ * the server delays. So {@code RunningTransactions} finds out once for each transaction whether it can store events.
  */
 @NullMarked
 package dev.parvi.persistence.postgres;

@@ -66,6 +66,34 @@ final class PgBouncerIT {
         for (int n = 0; n < 4; n++) assertThat(settings(address)).isEqualTo(before);
     }
 
+    @Test
+    void a_server_process_that_the_pool_has_handed_on_is_not_ended() throws Exception {
+        var address = start("pool_mode = session");
+        var url = "postgres://parvi@" + address;
+        var connections =
+                new PostgresConnections(PostgresUrl.parse(url), PostgresSettings.from(Stores.configAt(url, "pooled")));
+        var next = connections.openWriter();
+        var abandoned = connections.openWriter();
+        var process = processOf(abandoned.connection);
+        abandoned.drop();
+
+        await().atMost(WAIT_MAX).until(() -> {
+            try (var other = connect(address)) {
+                if (processOf(other) != process) return false;
+                next.end(abandoned);
+                return other.createStatement().execute("SELECT pg_sleep(0.2)");
+            }
+        });
+        next.close();
+    }
+
+    private static int processOf(Connection connection) throws SQLException {
+        try (var row = connection.createStatement().executeQuery("SELECT pg_backend_pid()")) {
+            row.next();
+            return row.getInt(1);
+        }
+    }
+
     private static String settings(String address) throws SQLException {
         try (var connection = connect(address);
                 var statement = connection.createStatement();

@@ -298,7 +298,7 @@ final class PostgresFeedIT {
     }
 
     @Test
-    void the_feed_of_a_restored_dump_starts_again_after_a_migration() throws Exception {
+    void the_feed_of_a_restored_dump_continues_after_the_first_write() throws Exception {
         try (var another = Stores.startNew()) {
             var busy = foreignConnection();
             for (var n = 0; n < 1_000; n++) {
@@ -313,15 +313,14 @@ final class PostgresFeedIT {
             another.restore(dump);
             var there = Stores.config(another, schema, "auto-migrate = off");
             try (var restored = EventStore.open(there)) {
-                new StoreClient(restored).append("a", 2, "w", "three");
+                
                 assertThat(failureOf(restored.feed(Slices.ALL, "", "", 10)))
                         .isInstanceOf(NotServing.class)
                         .hasMessageContaining("parvi store migrate");
-                EventStore.migrate(there);
+                new StoreClient(restored).append("a", 2, "w", "three");
                 new StoreClient(restored).append("a", 3, "w", "four");
-                assertThat(failureOf(restored.feed(Slices.ALL, "", cursor, 10)))
-                        .isInstanceOf(LostCursor.class)
-                        .hasMessageContaining("another server");
+                get(restored.awaitFeed());
+assertThat(get(restored.feed(Slices.ALL, "", cursor, 10)).events()).map(event -> event.revision()).endsWith(3L, 4L);
                 var reader = FeedReader.from(restored, "", 1);
                 reader.readUntil(TIMEOUT, () -> reader.events() == 5);
                 assertThat(reader.revisions("a")).containsExactly(1L, 2L, 3L, 4L);

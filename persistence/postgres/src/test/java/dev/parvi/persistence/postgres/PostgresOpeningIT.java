@@ -180,12 +180,8 @@ final class PostgresOpeningIT {
                     .extracting(Risk::getName)
                     .containsExactly("unsynced-commits", "single-copy");
         }
-        assertThat(PostgresRisks.failover(true, 160_008))
-                .last()
-                .extracting(Risk::getRemedy)
-                .isEqualTo("Update to 16.9 or newer.");
-        assertThat(PostgresRisks.failover(true, 180_000))
-                .allMatch(risk -> risk.getRemedy().isEmpty());
+        assertThat(PostgresRisks.release(160_008).map(Risk::getRemedy)).hasValue("Update to 16.9 or newer.");
+        assertThat(PostgresRisks.release(180_000)).isEmpty();
     }
 
     @Test

@@ -15,7 +15,6 @@ import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.core.timers.Schedule.Change;
 import dev.parvi.core.timers.Schedule.Timer;
-import dev.parvi.entity.NotServing;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.LostCursor;
@@ -23,7 +22,6 @@ import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.FeedReader;
 import dev.parvi.persistence.StoreClient;
-import dev.parvi.persistence.UnusableStore;
 import dev.parvi.protobuf.ConsumerPosition;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.TimersChanged;
@@ -32,6 +30,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -151,7 +150,8 @@ final class RestoredDumpIT {
     /** Copies of one server, such as those of an image with a database, have the same identifier. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void events_that_were_stored_before_the_migration_are_delivered(boolean hasSameIdentifier) throws SQLException {
+    void events_that_are_stored_without_a_migration_are_delivered_and_none_is_rewritten(boolean hasSameIdentifier)
+            throws SQLException {
         append(source, TYPE + "a", 2);
         get(source.awaitFeed());
         var end = get(source.feedEnd());
@@ -159,31 +159,73 @@ final class RestoredDumpIT {
         store(source, "c", hasSameIdentifier ? end.replace(identifierOf(origin), identifier) : end);
         lower.restore(dump(origin));
         if (hasSameIdentifier) lower.execute("UPDATE " + schema + ".feed_origin SET system_identifier = " + identifier);
+        var arrived = "SELECT string_agg(xmin || ' ' || xact, ' ' ORDER BY position) FROM " + schema + ".event";
+        var before = lower.query(arrived);
         var restored = open(config(lower));
 
         append(restored, TYPE + "a", 1);
         append(restored, TYPE + "new", 1);
-        assertThat(failureOf(restored.recover(logOf("c"))))
-                .isInstanceOf(NotServing.class)
-                .hasMessageContaining("parvi store migrate");
-        EventStore.migrate(config(lower));
+
+        assertThat(lower.query(arrived)).startsWith(before);
 
         assertThat(rest(restored, "c")).containsExactly("t/a 3", "t/new 1");
         assertThat(get(restored.recover(logOf("c")))).isOne();
     }
 
     @Test
-    void a_migration_that_fails_at_its_end_can_be_repeated() throws SQLException {
-        storeOvertakenEvent();
-        store(source, "c", cursorAfter(1));
+    void a_cursor_from_after_the_dump_is_lost_on_any_server() {
+        append(source, TYPE + "a", 1);
+        var dump = dump(origin);
+        for (var n = 0; n < 3; n++) append(source, TYPE + "a", 1);
+        get(source.awaitFeed());
+        var cursor = cursorAfter(4);
+        for (var server : List.of(lower, higher)) {
+            server.restore(dump);
+            var restored = migrated(server);
+            append(restored, TYPE + "a", 1);
+            assertThat(failureOf(restored.feed(Slices.ALL, TYPE, cursor, 10))).isInstanceOf(LostCursor.class);
+        }
+    }
+
+    @Test
+    void an_earlier_release_writes_until_the_move_and_never_after_it() throws SQLException {
+        append(source, TYPE + "a", 1);
+        var write = "SET search_path = " + schema
+                + "; SET enable_seqscan = off; INSERT INTO event(entity, revision, checksum, writer, record) VALUES (0, pg_backend_pid(), 0, '', '')";
+        origin.execute(write);
         lower.restore(dump(origin));
-        var table = "ALTER TABLE " + schema + ".feed_origin";
-        lower.execute(table + " ADD CONSTRAINT failing CHECK (false) NOT VALID");
 
-        assertThatThrownBy(() -> EventStore.migrate(config(lower))).isInstanceOf(UnusableStore.class);
-        lower.execute(table + " DROP CONSTRAINT failing");
+        assertThatThrownBy(() -> lower.execute(write)).hasMessageContaining("have moved");
+        migrated(lower);
+        assertThatThrownBy(() -> lower.execute(write)).hasMessageContaining("have moved");
+    }
 
-        assertThat(rest(migrated(lower), "c")).containsExactly("t/a 1", "t/a 2");
+    /** The first migration finds them while the move still shows, and an operator after the clone has caught up. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void events_that_an_earlier_release_has_stored_behind_the_cursors_are_found_and_delivered(boolean isFirstMigration)
+            throws SQLException {
+        append(source, TYPE + "a", 2);
+        get(source.awaitFeed());
+        store(source, "c", get(source.feedEnd()));
+        lower.restore(dump(origin));
+        var restored = open(config(lower));
+        assertThat(restored.skippedEvents(false)).isEmpty();
+        append(restored, TYPE + "a", 1);
+        append(restored, TYPE + "new", 1);
+        assertThat(restored.skippedEvents(false)).isEmpty();
+        lower.execute(
+                "UPDATE %1$s.event AS own SET xact = coalesce((SELECT xact FROM %1$s.event WHERE entity = own.entity AND revision = 2), pg_current_xact_id()) WHERE xact::text::bigint > 1e12"
+                        .formatted(schema));
+        assertThat(rest(restored, "c")).isEmpty();
+        assertThat(restored.skippedEvents(false)).isEqualTo(Map.of("t/a", 3L, "t/new", 1L));
+
+        if (isFirstMigration) lower.execute("DROP TABLE " + schema + ".feed_move");
+        else restored.skippedEvents(true);
+
+        assertThat(rest(migrated(lower), "c")).containsExactly("t/a 3", "t/new 1");
+        assertThat(restored.skippedEvents(false)).isEmpty();
+        assertThat(source.skippedEvents(false)).isEmpty();
     }
 
     @Test
@@ -264,12 +306,7 @@ final class RestoredDumpIT {
     }
 
     private static String identifierOf(PostgresServer server) throws SQLException {
-        try (var connection = server.connect();
-                var find = connection.prepareStatement("SELECT system_identifier FROM pg_control_system()");
-                var rows = find.executeQuery()) {
-            rows.next();
-            return rows.getString(1);
-        }
+        return server.query("SELECT system_identifier FROM pg_control_system()");
     }
 
     private Path dump(PostgresServer server) {

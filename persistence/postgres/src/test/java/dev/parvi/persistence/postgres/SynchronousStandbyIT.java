@@ -137,6 +137,18 @@ final class SynchronousStandbyIT {
         }
     }
 
+    @Test
+    void reads_of_an_unchanged_store_commit_nothing() throws SQLException {
+        makeSynchronous();
+        readEverything().forEach(StoreClient::get);
+        for (var n = 0; n < 20; n++) {
+            var before = Long.parseLong(primary.query("SELECT pg_current_xact_id()"));
+            get(reader.head(ENTITY));
+            if (Long.parseLong(primary.query("SELECT pg_current_xact_id()")) == before + 1) return;
+        }
+        throw new AssertionError("each read has used a transaction id");
+    }
+
     private void assertThatNothingIsRead() {
         assertThat(readEverything())
                 .allSatisfy(read -> assertThat(failureOf(read)).isInstanceOf(NotServing.class));

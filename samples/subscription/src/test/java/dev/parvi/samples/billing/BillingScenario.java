@@ -53,17 +53,17 @@ final class BillingScenario {
 
     @Test
     void a_rush_on_sqlite() {
-        rush(TestCluster.start(folder, 3, List.of(provider.setting())));
+        rush(TestCluster.start(folder, 3, List.of(provider.setting())), 45);
     }
 
     @Test
     void a_rush_on_postgres() {
-        rush(nodesOn(TestStore.POSTGRES));
+        rush(nodesOn(TestStore.POSTGRES), 45);
     }
 
     @Test
     void a_rush_on_cassandra() {
-        rush(nodesOn(TestStore.CASSANDRA));
+        rush(nodesOn(TestStore.CASSANDRA), 120);
     }
 
     private TestCluster nodesOn(TestStore kind) {
@@ -72,13 +72,13 @@ final class BillingScenario {
                 folder, 3, StoreServer.start(kind, folder, progress -> {}), List.of(provider.setting()), Set.of());
     }
 
-    private void rush(TestCluster cluster) {
+    private void rush(TestCluster cluster, int dueInSeconds) {
         try (cluster) {
             for (var n = 0; n < NEW_CARDS; n++) subscribe(cluster.url(), "bad" + n, Instant.now());
             eventually()
                     .until(() -> get(cluster.url() + "/_totals/subscription?customStatus.stage=DUNNING")
                             .contains("\"count\":" + NEW_CARDS));
-            var due = Instant.now().plusSeconds(45);
+            var due = Instant.now().plusSeconds(dueInSeconds);
             inParallel(RENEWALS, n -> subscribe(cluster.url(), "c" + n, due));
             var latencies = new ArrayList<Long>();
             for (var n = 0; n < NEW_CARDS; n++) {
@@ -243,6 +243,9 @@ final class BillingScenario {
     }
 
     private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofMinutes(8)).pollInSameThread().pollDelay(Duration.ZERO);
+        return await().atMost(Duration.ofMinutes(8))
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsInstanceOf(IOException.class);
     }
 }

@@ -146,6 +146,24 @@ public final class PostgresServer implements AutoCloseable {
             throw new PostgresServerFailure(this + " was not promoted: " + logged());
     }
 
+    /** Stops the server, moves its data into a new one with {@code pg_upgrade}, and starts that on the same port. */
+    public void upgrade() {
+        signal("INT", List.of(running().toHandle()));
+        PostgresPrograms.ended(running());
+        var old = folder.resolve("old");
+        if (!Path.of(data()).toFile().renameTo(old.toFile()))
+            throw new PostgresServerFailure("cannot move the data of " + this);
+        initialize();
+        var bin = Path.of(programs.asClient("postgres").command().get(0)).getParent();
+        var upgrade = programs.asServer(
+                folder, "pg_upgrade", List.of("-b", "" + bin, "-d", "" + old, "-D", data(), "-U", USER, "--link"));
+        upgrade.environment().put("PGPASSWORD", PASSWORD);
+        if (PostgresPrograms.ended(PostgresPrograms.begun(upgrade.redirectOutput(logFile()))) != 0)
+            throw new PostgresServerFailure("pg_upgrade failed: " + logged());
+        remove(old);
+        start();
+    }
+
     /** Returns a schema name that is unique in this process. */
     public static String freshSchema() {
         return "s" + SCHEMAS.incrementAndGet();
@@ -183,6 +201,21 @@ public final class PostgresServer implements AutoCloseable {
                 var statement = connection.createStatement()) {
             statement.execute(sql);
         }
+    }
+
+    /** Returns the first value of a query. */
+    public String query(String sql) throws SQLException {
+        try (var connection = connect();
+                var statement = connection.createStatement();
+                var rows = statement.executeQuery(sql)) {
+            rows.next();
+            return String.valueOf(rows.getString(1));
+        }
+    }
+
+    /** Writes a schema without its data as SQL. */
+    public void dumpEmpty(String schema, Path file) {
+        runClient("pg_dump", "--schema-only", "-n", schema, "-f", file.toString());
     }
 
     /** Writes a schema with its data as SQL. */

@@ -2,6 +2,7 @@ package dev.parvi.runtime.command.inspect;
 
 import dev.parvi.core.copy.CopyHost;
 import dev.parvi.core.copy.Seal;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.runtime.cluster.StoreOwnership;
 import dev.parvi.runtime.command.options.LogSetup;
@@ -10,6 +11,7 @@ import dev.parvi.runtime.command.options.StoreOptions;
 import dev.parvi.runtime.command.options.StoreTask;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.StartFailure;
+import dev.parvi.runtime.membership.SoleWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,7 +26,8 @@ import picocli.CommandLine.Mixin;
         subcommands = {
             StoreCommand.MigrateCommand.class,
             StoreCommand.TakeOverCommand.class,
-            StoreCommand.SealCommand.class
+            StoreCommand.SealCommand.class,
+            StoreCommand.RedeliverCommand.class
         },
         footer = {"", "Examples:", "  parvi store migrate --store cassandra://127.0.0.1:9042"})
 public final class StoreCommand {
@@ -103,6 +106,36 @@ public final class StoreCommand {
         protected int run(EventStore store, ProgressLine progress) {
             Seal.apply(store, Seal.UNNAMED, CopyHost.SYSTEM);
             out().println("The store is sealed. No node can acknowledge a command in it.");
+            return StartFailure.Exit.OK.code();
+        }
+    }
+
+    @Command(
+            name = "redeliver",
+            description =
+                    "Lets consumers get the events that they may have missed after a move of PostgreSQL, which parvi verify lists.",
+            sortOptions = false,
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footer = {"", "Stop all nodes first. Consumers also get the later events of the same entities again."})
+    static final class RedeliverCommand extends StoreTask {
+        RedeliverCommand() {
+            super("reading all events");
+        }
+
+        @Override
+        protected int run(EventStore store, ProgressLine progress) {
+            try (var ignored = StoreOptions.orSentence(() -> SoleWriter.of(store))) {
+                var entities = store.skippedEvents(true).keySet().stream()
+                        .filter(DataKind::isEntity)
+                        .count();
+                progress.end();
+                out().println(
+                                entities == 0
+                                        ? "No event was missed."
+                                        : "Consumers get the missed events of " + entities
+                                                + " entities when the nodes start.");
+            }
             return StartFailure.Exit.OK.code();
         }
     }

@@ -7,6 +7,7 @@ import dev.parvi.core.inspection.OpenWork;
 import dev.parvi.core.inspection.Rehearsal;
 import dev.parvi.core.inspection.Verification;
 import dev.parvi.core.inspection.Verification.Finding;
+import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.core.schema.RpcCheck;
 import dev.parvi.core.schema.SchemaCheck;
@@ -112,7 +113,17 @@ public final class VerifyCommand extends TransferCommand {
         requireType(store, prefix);
         if (!entities.isEmpty()) return rehearse(store, prefix, progress);
         var totals = new Verification(store, prefix, keys, progress, finding -> print(finding, progress)).run();
-        return report(totals, "damaged record", 0, progress);
+        var damaged = findings.get();
+        store.skippedEvents(false).forEach((log, revision) -> {
+            if (log.startsWith(prefix) && DataKind.isEntity(log))
+                print(
+                        new Finding(
+                                log,
+                                revision,
+                                "may have been missed by consumers after a move of the database: run parvi store redeliver"),
+                        progress);
+        });
+        return report(totals, findings.get() == damaged ? "damaged record" : "problem", 0, progress);
     }
 
     private int rehearse(EventStore store, String prefix, ProgressLine progress) {
