@@ -26,7 +26,7 @@ final class PostgresConnections {
     private static final String CANNOT_CONNECT = "08001";
 
     /** Changes of a large table take long, whatever the role's limits are. Older servers lack some of these settings. */
-    static final String WITHOUT_TIME_LIMITS =
+    private static final String WITHOUT_TIME_LIMITS =
             "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('statement_timeout', 'lock_timeout',"
                     + " 'transaction_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout')";
 
@@ -83,9 +83,19 @@ final class PostgresConnections {
         return open(true);
     }
 
-    /** Returns the data source for migrations. Its connections need {@link #WITHOUT_TIME_LIMITS}. */
+    /** Returns the data source for migrations. */
     PGSimpleDataSource unlimited() throws SQLException {
-        var source = new PGSimpleDataSource();
+        return configured(new PGSimpleDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                var connection = super.getConnection();
+                Queries.execute(connection, WITHOUT_TIME_LIMITS);
+                return connection;
+            }
+        });
+    }
+
+    private PGSimpleDataSource configured(PGSimpleDataSource source) throws SQLException {
         source.setServerNames(url.servers().stream().map(Server::host).toArray(String[]::new));
         source.setPortNumbers(url.servers().stream().mapToInt(Server::port).toArray());
         source.setDatabaseName(url.database());
@@ -112,7 +122,7 @@ final class PostgresConnections {
     }
 
     private Connection checked() throws SQLException {
-        var source = unlimited();
+        var source = configured(new PGSimpleDataSource());
         source.setSocketTimeout(source.getConnectTimeout());
         var connection = source.getConnection();
         try {

@@ -310,7 +310,8 @@ final class PostgresFeed {
     /** Throws {@link NotServing} until a node or a migration has recorded the last move. */
     private void requireOwnLabels() throws SQLException {
         if (labels.hasMoved()) labels = FeedLabels.read(connection);
-        if (labels.hasMoved()) throw new NotServing(url + ": " + FeedLabels.UNRECORDED_MOVE);
+        if (labels.hasMoved())
+            throw new NotServing(url + ": " + FeedLabels.UNRECORDED_MOVE + ", or wait until a node has started here");
     }
 
     /**

@@ -116,7 +116,6 @@ final class PostgresSchema {
         return Flyway.configure(PostgresSchema.class.getClassLoader())
                 .dataSource(connections.unlimited())
                 .schemas(connections.settings().schema())
-                .initSql(PostgresConnections.WITHOUT_TIME_LIMITS)
                 .table(HISTORY)
                 .locations("classpath:dev/parvi/persistence/postgres")
                 .loggers("slf4j")

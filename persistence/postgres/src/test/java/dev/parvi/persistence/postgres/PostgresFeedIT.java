@@ -313,14 +313,16 @@ final class PostgresFeedIT {
             another.restore(dump);
             var there = Stores.config(another, schema, "auto-migrate = off");
             try (var restored = EventStore.open(there)) {
-                
+
                 assertThat(failureOf(restored.feed(Slices.ALL, "", "", 10)))
                         .isInstanceOf(NotServing.class)
                         .hasMessageContaining("parvi store migrate");
                 new StoreClient(restored).append("a", 2, "w", "three");
                 new StoreClient(restored).append("a", 3, "w", "four");
                 get(restored.awaitFeed());
-assertThat(get(restored.feed(Slices.ALL, "", cursor, 10)).events()).map(event -> event.revision()).endsWith(3L, 4L);
+                assertThat(get(restored.feed(Slices.ALL, "", cursor, 10)).events())
+                        .map(event -> event.revision())
+                        .endsWith(3L, 4L);
                 var reader = FeedReader.from(restored, "", 1);
                 reader.readUntil(TIMEOUT, () -> reader.events() == 5);
                 assertThat(reader.revisions("a")).containsExactly(1L, 2L, 3L, 4L);
