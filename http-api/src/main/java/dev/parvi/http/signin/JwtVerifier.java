@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies tokens of the identity provider with one set of keys. */
@@ -142,8 +143,12 @@ final class JwtVerifier {
         return value;
     }
 
-    private static List<String> roles(Map<String, Object> claims, String path) {
+    private List<String> roles(Map<String, Object> claims, String path) {
         var value = find(claims, path);
+        if (value instanceof String text && !settings.roleDelimiter().isEmpty())
+            return Stream.of(text.split(settings.roleDelimiter(), -1))
+                    .filter(role -> !role.isBlank())
+                    .toList();
         if (value instanceof String text && SCOPES.contains(path.substring(path.lastIndexOf('.') + 1)))
             return text.isBlank() ? List.of() : List.of(text.strip().split("\\s+"));
         if (!(value instanceof Map<?, ?> object)) return texts(value);

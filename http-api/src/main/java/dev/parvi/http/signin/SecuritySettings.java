@@ -7,6 +7,8 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /**
  * The settings under {@code parvi.security}. {@code reference.conf} describes them.
@@ -17,6 +19,7 @@ import java.util.Set;
  * @param keys the file or URL of the issuer's keys; empty if the issuer publishes their URL
  * @param issuerAuthority the file with the authorities of the issuer's own certificate; empty for those of the JDK
  * @param issuerToken the file with a bearer token for the issuer's server; empty if it needs none
+ * @param roleDelimiter the regular expression between the roles in a text; empty if only scopes are split
  * @param tokens the file with hashed tokens; empty if there is none
  * @param knowsClients whether a proxy or certificates name the principals of clients
  * @param knowsOperators whether certificates name the principals of operators
@@ -34,6 +37,7 @@ public record SecuritySettings(
         Duration tolerance,
         String idClaim,
         List<String> roleClaims,
+        String roleDelimiter,
         String tokens,
         int tokensMax,
         String viewerRole,
@@ -119,6 +123,11 @@ public record SecuritySettings(
                 "must be some of " + ASYMMETRIC.stream().sorted().toList() + ", not " + algorithms);
         require(!tolerance.isNegative(), "tolerance", "must not be negative");
         require(!idClaim.isBlank(), "id-claim", "must not be empty");
+        try {
+            Pattern.compile(roleDelimiter);
+        } catch (PatternSyntaxException wrong) {
+            throw invalid("role-delimiter", "must be a regular expression, not " + roleDelimiter);
+        }
         require(tokensMax >= 16, "tokens-max", "must be at least 16, not " + tokensMax);
         require(!viewerRole.isBlank(), "viewer-role", "must not be empty");
         require(!operatorRole.isBlank(), "operator-role", "must not be empty");
@@ -140,6 +149,7 @@ public record SecuritySettings(
                 security.getDuration("tolerance"),
                 security.getString("id-claim"),
                 security.getStringList("role-claims"),
+                security.getString("role-delimiter"),
                 security.getString("tokens"),
                 security.getInt("tokens-max"),
                 security.getString("viewer-role"),

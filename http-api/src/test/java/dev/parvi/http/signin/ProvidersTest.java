@@ -146,6 +146,14 @@ class ProvidersTest {
                 .hasToString(roles);
     }
 
+    @Test
+    void a_delimiter_splits_a_text_but_not_the_elements_of_a_list() throws Exception {
+        var settings = "role-claims = [groups], role-delimiter = \" \"";
+        assertThat(verify(settings, "", "`groups`:`teller  viewer`").roles()).containsExactly("teller", "viewer");
+        assertThat(verify(settings, "", "`groups`:[`forklift operator`]").roles())
+                .containsExactly("forklift operator");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void saved_files_give_the_same_keys_and_tokens(String encoding, @TempDir Path folder) throws IOException {

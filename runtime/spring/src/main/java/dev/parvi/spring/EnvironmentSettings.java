@@ -86,6 +86,10 @@ final class EnvironmentSettings {
         take.accept("keys", text(JWT.append("jwk-set-uri")));
         take.accept("id-claim", text(JWT.append("principal-claim-name")));
         var roles = text(JWT.append("authorities-claim-name"));
+        // Splitting the claims that the application has named for Parvi could grant further roles.
+        if (settings.containsKey(SECURITY + "role-claims")) return;
+        var delimiter = text(JWT.append("authorities-claim-delimiter"));
+        take.accept("role-delimiter", delimiter == null && roles != null ? " " : delimiter);
         take.accept("role-claims", roles == null ? List.of("scope", "scp") : List.of(roles));
     }
 

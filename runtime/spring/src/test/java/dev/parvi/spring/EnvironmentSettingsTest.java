@@ -142,6 +142,20 @@ final class EnvironmentSettingsTest {
         assertThat(settings()).doesNotContainKey("parvi.security.issuer");
     }
 
+    @Test
+    void roles_are_split_as_in_spring_security_unless_parvi_has_its_own_claims() {
+        var jwt = "spring.security.oauth2.resourceserver.jwt";
+        yaml(jwt + ": {issuer-uri: 'https://id.example.org', authorities-claim-name: groups}");
+        yaml("parvi.security.clients: signed-in");
+        assertThat(settings()).containsEntry("parvi.security.role-delimiter", " ");
+
+        yaml(jwt + ".authorities-claim-delimiter: ','");
+        assertThat(settings()).containsEntry("parvi.security.role-delimiter", ",");
+
+        yaml("parvi.security.role-claims: [groups]");
+        assertThat(settings()).doesNotContainKey("parvi.security.role-delimiter");
+    }
+
     private void yaml(String text) {
         try {
             new YamlPropertySourceLoader()
