@@ -19,6 +19,9 @@ import scala.concurrent.duration.FiniteDuration;
 /**
  * A scheduler for Pekko that sleeps until a task is due. Pekko's own wakes a hundred times a second, and keeps cancelled tasks until their time.
  * Times are rounded, so that tasks share a wake-up: to 10 ms like there, and for a repeated task to its period or half a second.
+ *
+ * <p>Unlike in Pekko, the pause of a repeated task is rounded to the nearest such time, so it may be shorter by up to half its period or 250 ms,
+ * whichever is less. Rounding up would turn a period of one second into 1.5 seconds. Use {@code scheduleOnce} for a minimum delay: it is never early.
  */
 public final class TicklessScheduler extends AbstractScheduler implements Closeable {
 
