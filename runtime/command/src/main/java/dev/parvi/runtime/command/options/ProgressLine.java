@@ -60,9 +60,11 @@ public final class ProgressLine implements Progress {
         var seconds = Math.max(0.001, elapsed().toMillis() / 1e3);
         var counts = String.format(
                 Locale.ROOT,
-                "%s  %,d entities  %,d events  %,.0f/s",
+                "%s%s  %,d events  %,.0f/s",
                 what,
-                soFar.entities(),
+                soFar.entities() == 0 && soFar.events() > 0
+                        ? ""
+                        : String.format(Locale.ROOT, "  %,d entities", soFar.entities()),
                 soFar.events(),
                 soFar.events() / seconds);
         if (ownRecords > 0) counts += String.format(Locale.ROOT, "  %,d records of consumers", ownRecords);
