@@ -99,7 +99,7 @@ final class TaskAttempt implements Ticket.Holder {
 
     /** Takes what the process now has at the place of the step. Returns false if this object has nothing more to do. */
     boolean update(int currentRuns, @Nullable ProcessCall now) {
-        if (stage == Stage.WAITING) return currentRuns == runs && listed.equals(now) || withdraw();
+        if (stage == Stage.WAITING) return currentRuns == runs && now != null && listed.equals(now) || withdraw();
         var task = now == null || currentRuns != runs ? null : now.getTask();
         if (task == null
                 || task.getStops()
