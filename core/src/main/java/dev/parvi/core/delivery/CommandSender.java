@@ -2,7 +2,7 @@ package dev.parvi.core.delivery;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.parvi.core.limits.Ticket;
+import dev.parvi.core.limits.StepTicket;
 import dev.parvi.core.lists.ListPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.CommandOutcome;
@@ -53,7 +53,7 @@ public final class CommandSender implements DeliveryClient {
     private final Queue<Runnable> reports = new ConcurrentLinkedQueue<>();
     private final Map<String, ArrayDeque<EntityCall>> byReceiver = new LinkedHashMap<>();
 
-    private @Nullable Ticket permit;
+    private @Nullable StepTicket permit;
     private String lastProblem = "";
     private long differsAt = Tick.NEVER;
     private boolean isStalled;
@@ -88,11 +88,11 @@ public final class CommandSender implements DeliveryClient {
     }
 
     /** Gives the delivery the permit that one of its steps has waited for. */
-    public void permit(@Nullable Ticket granted) {
+    public void permit(@Nullable StepTicket granted) {
         permit = granted;
     }
 
-    private @Nullable Ticket takePermit() {
+    private @Nullable StepTicket takePermit() {
         var taken = permit;
         permit = null;
         return taken;
@@ -302,7 +302,7 @@ public final class CommandSender implements DeliveryClient {
     void close(@Nullable Throwable failure) {
         for (var report = reports.poll(); report != null; report = reports.poll()) activity.run(report);
         isClosed = true;
-        Optional.ofNullable(takePermit()).ifPresent(Ticket::close);
+        Optional.ofNullable(takePermit()).ifPresent(StepTicket::close);
         if (failure == null) return;
         for (var run = runs.poll(); run != null; run = runs.poll()) run.close(failure);
         var open = new ArrayList<CompletableFuture<?>>();

@@ -1,7 +1,7 @@
 package dev.parvi.core.delivery;
 
 import dev.parvi.core.delivery.DurableStep.Attempt;
-import dev.parvi.core.limits.Ticket;
+import dev.parvi.core.limits.StepTicket;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.PlannedStep;
@@ -114,7 +114,7 @@ final class StepRun {
     }
 
     /** Returns whether the step may begin with this permit. Otherwise it ends the delivery until it has one. */
-    boolean isAdmitted(@Nullable Ticket permit) {
+    boolean isAdmitted(@Nullable StepTicket permit) {
         host.beforeStep();
         var limit = step.limit();
         if (limit.isEmpty()
@@ -129,7 +129,7 @@ final class StepRun {
     }
 
     /** @param permit is closed when the code has returned */
-    void start(@Nullable Ticket permit, Tick now) {
+    void start(@Nullable StepTicket permit, Tick now) {
         var started = host.watch(new CompletableFuture<Attempt>());
         attempt = started;
         number = 1
@@ -150,7 +150,7 @@ final class StepRun {
         };
     }
 
-    private void run(@Nullable Ticket permit, Activity activity, CompletableFuture<Attempt> started) {
+    private void run(@Nullable StepTicket permit, Activity activity, CompletableFuture<Attempt> started) {
         var length = host.lengthOf(step.name());
         var isTooLong = length.compareTo(step.timeout()) > 0;
         if (permit != null) permit.begin();

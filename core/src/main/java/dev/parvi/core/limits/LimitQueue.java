@@ -23,8 +23,8 @@ final class LimitQueue {
     /** Each attempt has a thread. */
     private static final int ACTIVE_MAX = 256;
 
-    private static final Comparator<Ticket> OLDEST_FIRST =
-            Comparator.<Ticket>comparingLong(ticket -> ticket.sinceMillis).thenComparingLong(ticket -> ticket.id);
+    private static final Comparator<StepTicket> OLDEST_FIRST =
+            Comparator.<StepTicket>comparingLong(ticket -> ticket.sinceMillis).thenComparingLong(ticket -> ticket.id);
 
     final String name;
     private final LimitRule configured;
@@ -32,10 +32,10 @@ final class LimitQueue {
     private final Line urgent = new Line();
 
     /** All tickets without a permit. */
-    private final NavigableSet<Ticket> waiting = new TreeSet<>(OLDEST_FIRST);
+    private final NavigableSet<StepTicket> waiting = new TreeSet<>(OLDEST_FIRST);
 
     /** The tickets that have left their line, by id. */
-    private final Map<Long, Ticket> active = new LinkedHashMap<>();
+    private final Map<Long, StepTicket> active = new LinkedHashMap<>();
 
     private LimitRule defined = LimitRule.getDefaultInstance();
     private long pausedUntil;
@@ -46,20 +46,20 @@ final class LimitQueue {
 
     /** Serves its keys in turn, and the oldest ticket of each. */
     private static final class Line {
-        private final Map<Integer, NavigableSet<Ticket>> byKey = new LinkedHashMap<>();
+        private final Map<Integer, NavigableSet<StepTicket>> byKey = new LinkedHashMap<>();
 
-        void add(Ticket ticket) {
+        void add(StepTicket ticket) {
             byKey.computeIfAbsent(ticket.key, first -> new TreeSet<>(OLDEST_FIRST))
                     .add(ticket);
         }
 
-        void remove(Ticket ticket) {
+        void remove(StepTicket ticket) {
             byKey.computeIfPresent(
                     ticket.key, (key, tickets) -> tickets.remove(ticket) && tickets.isEmpty() ? null : tickets);
         }
 
         /** Prefers a key that has no ticket among the next. */
-        Ticket take(List<Integer> nextKeys) {
+        StepTicket take(List<Integer> nextKeys) {
             var key = byKey.keySet().stream()
                     .filter(each -> !nextKeys.contains(each))
                     .findFirst()
@@ -84,20 +84,20 @@ final class LimitQueue {
         return fits;
     }
 
-    void add(Ticket ticket) {
+    void add(StepTicket ticket) {
         isUsed = true;
         waiting.add(ticket);
         (ticket.isUrgent ? urgent : usual).add(ticket);
     }
 
-    void remove(Ticket ticket) {
+    void remove(StepTicket ticket) {
         waiting.remove(ticket);
         if (active.remove(ticket.id) == null) (ticket.isUrgent ? urgent : usual).remove(ticket);
     }
 
     /** Returns the tickets that are now among the next. */
-    List<Ticket> advance() {
-        var taken = new ArrayList<Ticket>();
+    List<StepTicket> advance() {
+        var taken = new ArrayList<StepTicket>();
         // A prepared step counts as begun if its node crashes.
         if (isPaused || configured.getPaused()) return taken;
         for (var line : List.of(urgent, usual)) {
@@ -116,7 +116,7 @@ final class LimitQueue {
     }
 
     /** Returns the ticket if it has waited for this permit. A permit that has crossed a pause is used after it. */
-    Optional<Ticket> grant(long id, long now) {
+    Optional<StepTicket> grant(long id, long now) {
         var ticket = active.get(id);
         if (ticket == null || ticket.stage != LimitTicket.Stage.READY || isPaused || now < pausedUntil)
             return Optional.empty();

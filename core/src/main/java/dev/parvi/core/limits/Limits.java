@@ -58,9 +58,9 @@ public final class Limits {
     }
 
     /** @param sinceMillis when the step has begun to wait, perhaps on another node */
-    public synchronized Ticket enqueue(LimitUse use, long sinceMillis, Ticket.Holder holder) {
+    public synchronized StepTicket enqueue(LimitUse use, long sinceMillis, StepTicket.Holder holder) {
         var queue = queueOf(use.getName());
-        var ticket = new Ticket(this, queue, use, sinceMillis, holder);
+        var ticket = new StepTicket(this, queue, use, sinceMillis, holder);
         change(now -> queue.add(ticket));
         return ticket;
     }
@@ -151,7 +151,7 @@ public final class Limits {
         }
     }
 
-    private void notify(Ticket ticket, Consumer<Ticket> callback) {
+    private void notify(StepTicket ticket, Consumer<StepTicket> callback) {
         host.after(Duration.ZERO, () -> {
             if (!ticket.isClosed()) callback.accept(ticket);
         });

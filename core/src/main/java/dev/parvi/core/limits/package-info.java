@@ -1,7 +1,7 @@
 /**
  * The limits of steps, for a whole cluster. Not for applications.
  *
- * <p>A step that needs an attempt takes a {@link dev.parvi.core.limits.Ticket} from the {@link dev.parvi.core.limits.Limits} of its node. The ticket waits in
+ * <p>A step that needs an attempt takes a {@link dev.parvi.core.limits.StepTicket} from the {@link dev.parvi.core.limits.Limits} of its node. The ticket waits in
  * a {@code LimitQueue}, which lets only the next few steps prepare their attempts. Each node sends these tickets, and those that have a permit, to the
  * oldest node. Its {@code Coordinator} has the {@code Permits} of each limit, which decide what may begin.
  *

@@ -1,7 +1,7 @@
 package dev.parvi.core.process;
 
 import dev.parvi.core.delivery.Activity;
-import dev.parvi.core.limits.Ticket;
+import dev.parvi.core.limits.StepTicket;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Withheld;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Takes one step of a process from its pause, through the queue of its limit, to the stored end of one attempt. It claims the step and checks the code
  * before it asks for a permit, so that a permit lasts only as long as the code runs. All methods run as tasks of {@link TurnHost#after}.
  */
-final class TaskAttempt implements Ticket.Holder {
+final class TaskAttempt implements StepTicket.Holder {
     /** A cancellation interrupts no attempt that is younger, because most requests end by then, and their outcome is then known. */
     private static final Duration UNINTERRUPTED_FOR = Duration.ofSeconds(2);
 
@@ -44,7 +44,7 @@ final class TaskAttempt implements Ticket.Holder {
     private final ProcessCall listed;
     private Stage stage = Stage.WAITING;
     private ProcessClaim claim;
-    private @Nullable Ticket ticket;
+    private @Nullable StepTicket ticket;
     private TurnRunner.@Nullable Start start;
     private volatile @Nullable Running running;
     private Runnable cancelAlarm = () -> {};
@@ -128,7 +128,7 @@ final class TaskAttempt implements Ticket.Holder {
     }
 
     @Override
-    public void onNext(Ticket next) {
+    public void onNext(StepTicket next) {
         stage = Stage.CLAIMING;
         claim = ProcessClaim.newBuilder()
                 .setNode(host.nodeId())
@@ -153,7 +153,7 @@ final class TaskAttempt implements Ticket.Holder {
                         worker);
     }
 
-    private void onChecked(Retry retry, Ticket next) {
+    private void onChecked(Retry retry, StepTicket next) {
         var policy = ProcessSteps.policyOf(retry);
         var task = listed.getTask();
         stage = Stage.READY;
@@ -171,7 +171,7 @@ final class TaskAttempt implements Ticket.Holder {
     }
 
     @Override
-    public void onGranted(Ticket permit) {
+    public void onGranted(StepTicket permit) {
         stage = Stage.RUNNING;
         var claimed = Objects.requireNonNull(start);
         interrupt = host.runIsolated(() -> {
@@ -185,7 +185,7 @@ final class TaskAttempt implements Ticket.Holder {
     }
 
     /** Runs on the thread of the step. */
-    private void run(StepCode code, TurnRunner.Start claimed, Ticket permit) {
+    private void run(StepCode code, TurnRunner.Start claimed, StepTicket permit) {
         var delivery = host.observer().onDelivery(claimed.event());
         var begun =
                 new Running(code, delivery.step(code.step().name()), host.tick().uptime());

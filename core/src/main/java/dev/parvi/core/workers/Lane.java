@@ -3,7 +3,7 @@ package dev.parvi.core.workers;
 import dev.parvi.core.delivery.Delivery;
 import dev.parvi.core.delivery.NextAttempt;
 import dev.parvi.core.delivery.Tick;
-import dev.parvi.core.limits.Ticket;
+import dev.parvi.core.limits.StepTicket;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.Positions;
@@ -46,7 +46,7 @@ final class Lane {
     private boolean isHastened;
     private boolean isForced;
     private boolean asksAgain;
-    private @Nullable Ticket ticket;
+    private @Nullable StepTicket ticket;
     private long waitingSince;
 
     /** What a lane waits for. */
@@ -117,7 +117,7 @@ final class Lane {
         return waitingSince;
     }
 
-    void await(@Nullable Ticket queued) {
+    void await(@Nullable StepTicket queued) {
         ticket = queued;
         state = new Waiting();
         events.clear();
@@ -125,7 +125,7 @@ final class Lane {
 
     /** Returns the ticket of the step that has waited, or null. The caller must close it. */
     @Nullable
-    Ticket takeTicket() {
+    StepTicket takeTicket() {
         var taken = ticket;
         ticket = null;
         return taken;

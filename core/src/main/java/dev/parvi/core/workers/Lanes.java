@@ -7,7 +7,7 @@ import dev.parvi.core.delivery.StepWaits;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.limits.LimitRules;
-import dev.parvi.core.limits.Ticket;
+import dev.parvi.core.limits.StepTicket;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.process.ProcessWorker;
@@ -283,7 +283,7 @@ final class Lanes {
 
     private void end(Lane lane, @Nullable Throwable failure, Tick now) {
         active.remove(lane);
-        Optional.ofNullable(lane.takeTicket()).ifPresent(Ticket::close);
+        Optional.ofNullable(lane.takeTicket()).ifPresent(StepTicket::close);
         ahead.settle(lane.entity());
         hasChanged = true;
         var page = pageOf.get(lane);
@@ -399,7 +399,7 @@ final class Lanes {
 
     /** Gives up all lanes. The deliveries that are running become outdated. */
     void abandon() {
-        for (var lane : all.values()) Optional.ofNullable(lane.takeTicket()).ifPresent(Ticket::close);
+        for (var lane : all.values()) Optional.ofNullable(lane.takeTicket()).ifPresent(StepTicket::close);
         for (var lane : active)
             if (lane.state() instanceof Lane.Delivering running) {
                 outdated.put(lane.entity(), running.delivery());

@@ -71,7 +71,7 @@ public final class Worker implements WorkerLoop {
     private final int number;
     private final WorkerHost host;
     private final Map<String, Delivery> outdated = new LinkedHashMap<>();
-    private final Optional<WorkerTasks> tasks;
+    private final @Nullable WorkerTasks tasks;
     private Phase phase = new Pause(0, this::load);
     private @Nullable Run run;
     private boolean isStopping;
@@ -85,7 +85,11 @@ public final class Worker implements WorkerLoop {
         this.consumer = ProcessWorker.of(consumer);
         this.number = number;
         this.host = host;
-        this.tasks = WorkerTasks.of(consumer, host);
+        this.tasks = WorkerTasks.of(consumer, host).orElse(null);
+    }
+
+    private Optional<WorkerTasks> tasks() {
+        return Optional.ofNullable(tasks);
     }
 
     /** What the cycle waits for, and what it does next. */
@@ -172,18 +176,18 @@ public final class Worker implements WorkerLoop {
 
     @Override
     public void hintTasks(String process, long revision) {
-        tasks.ifPresent(own -> own.onChanged(process, revision));
+        tasks().ifPresent(own -> own.onChanged(process, revision));
     }
 
     @Override
     public boolean hasTasks() {
-        return tasks.filter(WorkerTasks::isBusy).isPresent();
+        return tasks().filter(WorkerTasks::isBusy).isPresent();
     }
 
     @Override
     public void stop() {
         isStopping = true;
-        tasks.ifPresent(WorkerTasks::stop);
+        tasks().ifPresent(WorkerTasks::stop);
     }
 
     @Override
@@ -215,7 +219,7 @@ public final class Worker implements WorkerLoop {
     private void onLoaded(WorkerStart start, Tick now) {
         var stopped = start.position().getStopped();
         host.observer().onStopped(!stopped.isEmpty());
-        if (!stopped.isEmpty()) tasks.ifPresent(WorkerTasks::suspend);
+        if (!stopped.isEmpty()) tasks().ifPresent(WorkerTasks::suspend);
         if (start.isDivided()) {
             host.run(start.session()::close);
             stop();
@@ -286,9 +290,9 @@ public final class Worker implements WorkerLoop {
                     stored,
                     outdated,
                     this::onTimers,
-                    event -> tasks.ifPresent(own -> own.onEvent(event)),
+                    event -> tasks().ifPresent(own -> own.onEvent(event)),
                     now);
-            tasks.ifPresent(own -> own.resume(log.name(), !stored.getLacksTasks()));
+            tasks().ifPresent(own -> own.resume(log.name(), !stored.getLacksTasks()));
             polling = new Polling(host.store().isFeedPrompt(), now);
             early = new EarlyReads(host, type, lanes);
             timers = new DueTimers(host, consumer.name(), log, lanes, now);
@@ -443,7 +447,7 @@ public final class Worker implements WorkerLoop {
         private ConsumerPosition.Builder position(List<HeldEntity> held) {
             return ConsumerPosition.newBuilder()
                     .setCursor(passed)
-                    .setLacksTasks(tasks.filter(WorkerTasks::isComplete).isPresent())
+                    .setLacksTasks(tasks().filter(WorkerTasks::isComplete).isPresent())
                     .addAllRefused(lanes.earlierRejections())
                     .putAllAhead(lanes.ahead().toStored())
                     .addAllHeld(Positions.shortened(held));

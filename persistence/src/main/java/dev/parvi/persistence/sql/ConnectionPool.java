@@ -34,6 +34,7 @@ public final class ConnectionPool<H extends ConnectionPool.Holder> {
     private long nextConnectAt = System.nanoTime();
     private boolean isConnecting;
     private boolean isShort;
+    private boolean yields;
     private boolean isClosed;
 
     /** Holds one connection, which is replaced after a failure. Used by one thread at a time. */
@@ -66,7 +67,8 @@ public final class ConnectionPool<H extends ConnectionPool.Holder> {
     }
 
     public synchronized void give(H holder) {
-        if (isClosed) holder.disconnect();
+        if (isClosed || yields && working.size() > 1) holder.disconnect();
+        yields = false;
         if (holder.isConnected()) working.add(holder);
         else working.remove(holder);
         (holder.isConnected() ? idle : unconnected).add(holder);
@@ -76,10 +78,8 @@ public final class ConnectionPool<H extends ConnectionPool.Holder> {
     /** Closes a connection that it can do without, so that another pool may get it. */
     public synchronized void yieldOne() {
         nextConnectAt = System.nanoTime() + YIELDED_FOR.toNanos();
-        if (working.size() < 2 || idle.isEmpty()) return;
-        var holder = idle.remove();
-        holder.disconnect();
-        give(holder);
+        yields = true;
+        if (!idle.isEmpty()) give(idle.remove());
     }
 
     public synchronized void close() {

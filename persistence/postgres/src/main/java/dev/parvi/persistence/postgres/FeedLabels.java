@@ -64,6 +64,9 @@ record FeedLabels(String system, List<Move> moves, boolean hasMoved) {
 
     /** Records a move, if there was one, and prepares the session for writes. */
     static FeedLabels continueOn(Connection connection) throws SQLException {
+        // Waits for a first migration, which locks this table while it records a move.
+        if (!Queries.isTrue(connection, IS_INSTALLED))
+            Queries.execute(connection, "UPDATE entity SET head = head WHERE false");
         try {
             if (Queries.isTrue(connection, IS_INSTALLED)) Queries.execute(connection, "SELECT continue_feed()");
         } catch (SQLException failure) {

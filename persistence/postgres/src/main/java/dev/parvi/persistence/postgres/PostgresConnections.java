@@ -9,6 +9,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,8 @@ final class PostgresConnections {
     private long nextTryAt;
     private volatile boolean isChecked;
     private volatile boolean hasWritten;
+    private final Queue<Session> abandoned = new ConcurrentLinkedQueue<>();
+    private final AtomicLong offset = new AtomicLong();
     private final AtomicLong server = new AtomicLong();
     private final AtomicLong serverChanges = new AtomicLong();
 
@@ -64,6 +68,30 @@ final class PostgresConnections {
     /** Returns false for a tool that only reads, and may therefore use a server that is read-only. */
     boolean hasWritten() {
         return hasWritten;
+    }
+
+    /** Drops a session that may still hold locks, or wait for a standby, without noticing that its connection is closed. */
+    void abandon(Session session) {
+        session.drop();
+        abandoned.add(session);
+    }
+
+    /** Any session does this, because the server may have no connection for the successor of an abandoned one. */
+    void endAbandoned(Session through) throws SQLException {
+        for (var each = abandoned.peek(); each != null; each = abandoned.peek()) {
+            through.end(each);
+            if (!through.connection.getAutoCommit()) through.connection.rollback();
+            abandoned.remove(each);
+        }
+    }
+
+    /** Prepares a session of a node. The server that the tables have left may become writable again, and still be in the URL. */
+    void continueFeed(Session session) throws SQLException {
+        var found = FeedLabels.continueOn(session.connection).offset();
+        if (offset.accumulateAndGet(found, Math::max) > found)
+            throw new SQLException(
+                    "the tables have moved from this server to another one: make it read-only again, and remove it from the URL",
+                    CANNOT_CONNECT);
     }
 
     long serverChanges() {

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.postgres;
 
+import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,16 @@ enum PostgresFailure {
     /** Returns an error message in one sentence. */
     static String sentence(PostgresUrl url, Throwable failure) {
         var cause = sqlCause(failure);
+        if (cause != null && cause.getNextException() != null) cause = cause.getNextException();
         var message = String.valueOf(cause == null ? failure : cause.getMessage());
-        return url + ": " + message.lines().findFirst().orElse("").strip();
+        return url + ": " + message.lines().findFirst().orElse("").strip() + (cause == null ? "" : hint(cause));
+    }
+
+    private static String hint(SQLException failure) {
+        if (isMissingTable(failure)) return " (or the role lacks USAGE of the schema)";
+        return failure.getCause() instanceof SocketTimeoutException
+                ? " (no answer in time, as from a frozen server or a full pool)"
+                : "";
     }
 
     /** Returns whether the table or its schema does not exist. */

@@ -17,8 +17,6 @@ final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
     private final boolean verifySnapshots;
     private @Nullable Session session;
     private @Nullable PostgresReads reads;
-    /** A session that waits for a standby does not notice that its connection was closed. */
-    private @Nullable Session abandoned;
 
     PostgresReader(
             PostgresConnections connections,
@@ -40,12 +38,11 @@ final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
         if (ready != null) return ready;
         var opened = connections.openReader();
         session = opened;
-        if (abandoned != null) opened.end(abandoned);
-        abandoned = null;
+        connections.endAbandoned(opened);
         running.forget();
         onConnected.run();
         // A node without commands must continue its feed too.
-        if (connections.hasWritten()) FeedLabels.continueOn(opened.connection);
+        if (connections.hasWritten()) connections.continueFeed(opened);
         opened.connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
         ready = new PostgresReads(opened.connection, connections.url(), running, verifySnapshots);
         reads = ready;
@@ -69,7 +66,7 @@ final class PostgresReader implements ReaderPool.Reader<PostgresReads> {
         if (!barrier.isNeeded(used)) answer.run();
         else if (!barrier.pass(used, answer, future)) {
             disconnect();
-            abandoned = used;
+            connections.abandon(used);
         }
     }
 

@@ -11,6 +11,7 @@ import dev.parvi.persistence.sql.WriteTask;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class PostgresWriter implements ConnectionPool.Holder {
 
     private @Nullable Session session;
     private @Nullable PostgresTables tables;
-    private @Nullable Session abandoned;
+
     private long lastWarningAt = System.nanoTime() - WARNING_INTERVAL.toNanos();
     private Consumer<List<WriteTask<?>>> onDone = group -> {};
 
@@ -216,14 +217,14 @@ final class PostgresWriter implements ConnectionPool.Holder {
     private PostgresTables connected() throws SQLException {
         if (session != null && !session.isAlive(connections.settings().connectTimeout())) drop();
         var ready = tables;
-        if (ready != null) return ready;
+        if (ready != null) {
+            connections.endAbandoned(Objects.requireNonNull(session));
+            return ready;
+        }
         var opened = connections.openWriter();
         session = opened;
-        if (abandoned != null) {
-            opened.end(abandoned);
-            abandoned = null;
-        }
-        FeedLabels.continueOn(opened.connection);
+        connections.endAbandoned(opened);
+        connections.continueFeed(opened);
         ready = new PostgresTables(opened.connection, fence, roster);
         tables = ready;
         return ready;
@@ -240,11 +241,7 @@ final class PostgresWriter implements ConnectionPool.Holder {
     }
 
     private void drop() {
-        if (session != null) {
-            session.drop();
-            // An earlier session that is not ended yet may still hold locks. In that case, this one has none.
-            if (abandoned == null) abandoned = session;
-        }
+        if (session != null) connections.abandon(session);
         session = null;
         tables = null;
     }

@@ -97,7 +97,8 @@ final class RunningTransactions {
                         found -> RiskKind.HELD_FEED.found(
                                 found.getKey().replaceAll("\\p{Cc}", " ")
                                         + " has locked or changed rows of Parvi in a transaction that is at least "
-                                        + found.getValue() + " s old: consumers, timers and backups wait for it",
+                                        + found.getValue()
+                                        + " s old: consumers, timers, backups and exports wait for it",
                                 "End that transaction, and let other programs only read Parvi's tables, without FOR UPDATE or FOR SHARE."));
     }
 }

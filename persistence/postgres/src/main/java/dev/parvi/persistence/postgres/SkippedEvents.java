@@ -14,11 +14,15 @@ import java.util.TreeMap;
  */
 final class SkippedEvents {
     private static final String FIRST_OF_EACH =
-            "WITH arrived AS (SELECT max(xact::text::bigint)::text::xid8 AS label, max(ARRAY[position, xmin::text::bigint]) AS last"
+            "WITH arrived AS (SELECT max(xact::text::bigint)::text::xid8 AS label, max(ARRAY[position, xmin::text::bigint]) AS last,"
+                    + " max(xmin::text::bigint) AS applied"
                     + " FROM event WHERE xact <> '0' AND xact::xid <> xmin AND (revision = 1 OR xact <>"
                     + " (SELECT xact FROM event AS before WHERE before.entity = event.entity AND before.revision = event.revision - 1))),"
                     + " skipped AS (SELECT entity, min(revision) AS first FROM event, arrived WHERE xact <= label"
-                    + " AND position > last[1] AND xmin::text::bigint <> last[2] GROUP BY entity) ";
+                    + " AND (position > last[1] AND xmin::text::bigint <> last[2]"
+                    // The sequence of positions may have been left behind. An xmin has only 32 bits.
+                    + " OR xmin::text::bigint BETWEEN applied + 1 AND label::xid::text::bigint"
+                    + " AND xact <> '0' AND label::text::bigint - xact::text::bigint < 1::bigint << 31) GROUP BY entity) ";
 
     private SkippedEvents() {}
 

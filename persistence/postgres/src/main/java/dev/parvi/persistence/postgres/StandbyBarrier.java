@@ -33,7 +33,8 @@ final class StandbyBarrier {
      * allowed in a read-only transaction, and locks no rows, so the feed does not wait for it. It is left out if the events are the same as before the last confirmed commit.
      */
     private static final String COMMIT =
-            "SELECT mark, CASE WHEN mark = '' OR mark <> confirmed THEN pg_logical_emit_message(true, 'parvi', '') END"
+            "SELECT CASE WHEN current_setting('synchronous_standby_names') = '' THEN '' ELSE mark END,"
+                    + " CASE WHEN mark = '' OR mark <> confirmed THEN pg_logical_emit_message(true, 'parvi', '') END"
                     + " FROM (" + PostgresFeed.FIND_MARK
                     + " OFFSET 0) AS visible, (SELECT ?::text) AS known(confirmed)";
 
@@ -85,8 +86,7 @@ final class StandbyBarrier {
             connections.requireWritable(row.getBoolean(2));
             if (known != null && known.server == session.server && known.hasStandby && !hasStandby)
                 lapseEndsAt = now + LAPSE_KEPT.toNanos();
-            // A commit without a standby has confirmed nothing.
-            if (!hasStandby) confirmed = new Confirmed(0, "");
+
             setting = new Setting(session.server, hasStandby, now);
             return hasStandby;
         }

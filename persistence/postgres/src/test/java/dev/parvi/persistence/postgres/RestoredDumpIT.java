@@ -188,6 +188,23 @@ final class RestoredDumpIT {
     }
 
     @Test
+    void a_store_does_not_return_to_the_server_that_its_tables_have_left() throws SQLException {
+        append(source, TYPE + "a", 1);
+        try (var next = Stores.startNew()) {
+            next.restore(dump(origin));
+            var url = next.url().replace(":" + next.port(), ":" + next.port() + ",127.0.0.1:" + origin.port());
+            var moved = open(Stores.configAt(url, schema, "auto-migrate = off"));
+            append(moved, TYPE + "a", 1);
+            next.kill();
+
+            await().atMost(WAIT_MAX)
+                    .untilAsserted(() -> assertThatThrownBy(() -> append(moved, TYPE + "a", 1))
+                            .hasMessageContaining("have moved"));
+        }
+        assertThat(get(source.head(TYPE + "a"))).isOne();
+    }
+
+    @Test
     void an_earlier_release_writes_until_the_move_and_never_after_it() throws SQLException {
         append(source, TYPE + "a", 1);
         var write = "SET search_path = " + schema
@@ -217,6 +234,10 @@ final class RestoredDumpIT {
         lower.execute(
                 "UPDATE %1$s.event AS own SET xact = coalesce((SELECT xact FROM %1$s.event WHERE entity = own.entity AND revision = 2), pg_current_xact_id()) WHERE xact::text::bigint > 1e12"
                         .formatted(schema));
+        if (!isFirstMigration)
+            lower.execute(
+                    "ALTER SEQUENCE %1$s.event_position_seq RESTART; SET session_replication_role = replica; UPDATE %1$s.event SET position = DEFAULT, xact = greatest(xact, pg_current_xact_id()) WHERE position > 3"
+                            .formatted(schema));
         assertThat(rest(restored, "c")).isEmpty();
         assertThat(restored.skippedEvents(false)).isEqualTo(Map.of("t/a", 3L, "t/new", 1L));
 

@@ -132,7 +132,7 @@ public final class StoreCommand {
                 progress.end();
                 out().println(
                                 entities == 0
-                                        ? "No event was missed."
+                                        ? "No missed event was found."
                                         : "Consumers get the missed events of " + entities
                                                 + " entities when the nodes start.");
             }

@@ -7,10 +7,10 @@ import dev.parvi.process.ProcessContext;
 import java.time.Duration;
 
 /** One long step, which continues with its next page after a crash. */
-public final class Export extends ExportProcess {
+public final class MonthlyExport extends ExportProcess {
     private final Provider provider;
 
-    public Export(Settings settings) {
+    public MonthlyExport(Settings settings) {
         provider = Provider.at(settings.uri("provider.url"));
     }
 

@@ -5,7 +5,7 @@ import dev.parvi.protobuf.LimitUse;
 import java.time.Duration;
 
 /** The place of one attempt in a limit, and then its permit. Thread-safe. */
-public final class Ticket {
+public final class StepTicket {
     final long id;
     final int key;
     final boolean isUrgent;
@@ -18,15 +18,15 @@ public final class Ticket {
 
     /** The step of a ticket. Its methods run as tasks of {@link LimitsHost#after}. */
     public interface Holder {
-        /** The ticket is among the next. It gets its permit only after {@link Ticket#ready}, so that slow preparations use none. */
-        default void onNext(Ticket ticket) {
+        /** The ticket is among the next. It gets its permit only after {@link StepTicket#ready}, so that slow preparations use none. */
+        default void onNext(StepTicket ticket) {
             ticket.ready();
         }
 
-        void onGranted(Ticket ticket);
+        void onGranted(StepTicket ticket);
     }
 
-    Ticket(Limits limits, LimitQueue queue, LimitUse use, long sinceMillis, Holder holder) {
+    StepTicket(Limits limits, LimitQueue queue, LimitUse use, long sinceMillis, Holder holder) {
         this.id = limits.nextId();
         this.limits = limits;
         this.queue = queue;
