@@ -648,6 +648,8 @@ tests:
         values: '0x60'
       - series: 'parvi_processes_step_failures_total{consumer="wire-process",instance="a"}'
         values: '0 2x59'
+      - series: 'parvi_limit_wait_seconds{limit="provider",instance="a"}'
+        values: '100x60'
       - series: 'parvi_processes_age_seconds{type="wire",instance="a"}'
         values: '86400+60x60'
       - series: 'parvi_consumer_timer_lateness_seconds_bucket{consumer="mails",instance="a",le="0.1"}'
@@ -747,4 +749,6 @@ tests:
       - alertname: ParviCertificateExpires
         eval_time: 50m
       - alertname: ParviCertificateExpired
+        eval_time: 50m
+      - alertname: ParviLimitBehind
         eval_time: 50m

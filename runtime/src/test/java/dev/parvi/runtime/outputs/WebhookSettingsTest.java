@@ -32,7 +32,7 @@ final class WebhookSettingsTest {
                 "entity: a, secret-file: s, url: \"http://h/\", name: \"a b\" | name must have letters",
                 "entity: a, secret-file: s, url: \"http://h/\", source: \"a b\" | source must be a URI",
                 "entity: a, secret-file: s, url: \"https://a_b/k3y\" | has a host with an underscore",
-                "entity: a, secret-file: s, url: \"http://h/\", requests-max: 0 | requests-max must be a number",
+                "entity: a, secret-file: s, url: \"http://h/\", requests-max: 0 | requests-max must be a whole number",
                 "entity: a, secret-file: s, secretfile: t, url: \"http://h/\" | is set twice",
                 "entity: a, secret: k3y, url: \"http://h/\" | has no setting \"secret\""
             })

@@ -9,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -300,8 +301,10 @@ final class PostgresConnections {
         }
 
         private static String atMost(String timeLimit) {
-            return " set_config('%1$s', least(?, nullif(extract(epoch FROM current_setting('%1$s')::interval) * 1000, 0)::bigint)::text, false),"
-                    .formatted(timeLimit);
+            return String.format(
+                    Locale.ROOT,
+                    " set_config('%1$s', least(?, nullif(extract(epoch FROM current_setting('%1$s')::interval) * 1000, 0)::bigint)::text, false),",
+                    timeLimit);
         }
 
         private static void requireUsable(int version, boolean standby, boolean syncs, PostgresSettings settings)

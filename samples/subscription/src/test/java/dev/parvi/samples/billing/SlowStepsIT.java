@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,7 +62,7 @@ final class SlowStepsIT {
             process.step(
                     "export",
                     id,
-                    POLICIES.get(id),
+                    Objects.requireNonNull(POLICIES.get(id)),
                     key -> {
                         var isFirst = process.lastProgress().isEmpty();
                         process.recordProgress("page 1");
