@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class RetryingCall<R> {
     private static final Duration WAITING_EVERY = Duration.ofMillis(500);
 
+    /** A shorter attempt would only time out, and make the outcome unknown. */
+    private static final Duration RETRY_MIN = Duration.ofMillis(100);
+
     private final Call<R> call;
     private final ParviClient parvi;
     private final NodeRotation nodes;
@@ -167,7 +170,7 @@ final class RetryingCall<R> {
     }
 
     private void after(Duration wait) {
-        if (wait.compareTo(left()) >= 0) {
+        if (wait.plus(isWaiting ? Duration.ZERO : RETRY_MIN).compareTo(left()) >= 0) {
             giveUp();
             return;
         }
