@@ -18,18 +18,20 @@ final class MeasuredBank {
     private static final long BALANCE = 1_000_000;
     private static final int COUNTED = 100;
 
+    private final String name;
     private final Bank bank;
     private final List<ProcessHandle> servers;
     private final AtomicLongArray balances = new AtomicLongArray(ACCOUNTS);
 
-    MeasuredBank(Bank bank, List<ProcessHandle> servers) {
+    MeasuredBank(String name, Bank bank, List<ProcessHandle> servers) {
+        this.name = name;
         this.bank = bank;
         this.servers = servers;
         for (var n = 0; n < ACCOUNTS; n++) balances.set(n, bank.deposit("a" + n, BALANCE));
     }
 
     String name() {
-        return bank.kind().toString();
+        return name;
     }
 
     /** Each client begins its next transfer at the end of the last. */

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,6 +36,13 @@ final class TransferBench implements Callable<Integer> {
     private List<Bank.Kind> kinds = List.of();
 
     @Option(
+            names = "--beside",
+            paramLabel = "NAME=COMMAND",
+            description =
+                    "Also measure the first service with this installed command parvi, such as that of an earlier release.")
+    private Map<String, Path> builds = new LinkedHashMap<>();
+
+    @Option(
             names = "--warm-seconds",
             defaultValue = "90",
             description = "Seconds of load for each service before it is measured (default: ${DEFAULT-VALUE}).")
@@ -55,14 +64,20 @@ final class TransferBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, SQLException, InterruptedException {
+        if (!builds.isEmpty() && !Set.of(Bank.Kind.PROCESS, Bank.Kind.CONSUMER).contains(kinds.get(0))) {
+            System.err.println("--beside needs process or consumer as the first of --peers");
+            return 2;
+        }
         var folder = Files.createTempDirectory("parvi-bench");
         try (var processes = new Processes(folder)) {
             var banks = new ArrayList<MeasuredBank>();
             for (var kind : kinds) {
                 var missing = counts && kind == Bank.Kind.RESTATE ? "a database to count in" : kind.missing();
                 System.err.println(kind + (missing.isEmpty() ? ": starting" : " is left out. Missing: " + missing));
-                if (missing.isEmpty()) banks.add(start(kind, processes));
+                if (missing.isEmpty()) banks.add(start(kind.toString(), kind, null, processes));
             }
+            for (var build : builds.entrySet())
+                banks.add(start(build.getKey(), kinds.get(0), build.getValue(), processes));
             if (!counts) compare(banks);
             banks.forEach(MeasuredBank::requireBalances);
             if (json != null) Files.writeString(json, report.toJson());
@@ -72,12 +87,12 @@ final class TransferBench implements Callable<Integer> {
         }
     }
 
-    private MeasuredBank start(Bank.Kind kind, Processes processes)
+    private MeasuredBank start(String name, Bank.Kind kind, @Nullable Path parvi, Processes processes)
             throws IOException, SQLException, InterruptedException {
         var others = ProcessHandle.current().children().toList();
-        var bank = Bank.start(kind, processes, counts);
+        var bank = Bank.start(kind, parvi, processes, counts);
         var servers = ProcessHandle.current().children().filter(child -> !others.contains(child));
-        var measured = new MeasuredBank(bank, servers.toList());
+        var measured = new MeasuredBank(name, bank, servers.toList());
         var relay = bank.relay();
         if (relay != null) System.out.println(report.add(measured.count(relay)));
         return measured;

@@ -4,6 +4,7 @@ import dev.parvi.servers.postgres.PostgresServer;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Locale;
 import java.util.UUID;
@@ -36,8 +37,8 @@ public record Bank(Kind kind, String url, @Nullable CountingRelay relay) {
         }
     }
 
-    /** Returns when the service answers. */
-    public static Bank start(Kind kind, Processes processes, boolean isCounted)
+    /** Returns when the service answers. Parvi is this build, unless the command of another one is given. */
+    public static Bank start(Kind kind, @Nullable Path parvi, Processes processes, boolean isCounted)
             throws IOException, SQLException, InterruptedException {
         if (kind == Kind.RESTATE)
             return new Bank(kind, RestatePeer.start(processes, 1).url(), null);
@@ -46,7 +47,10 @@ public record Bank(Kind kind, String url, @Nullable CountingRelay relay) {
         var port = relay == null ? server.port() : relay.port();
         var url = kind == Kind.DBOS
                 ? startDbos(processes, server, port)
-                : ParviPeer.startOnPostgres(processes, 1, server, port).url();
+                : parvi != null
+                        ? ParviPeer.startInstalled(processes, parvi, server, port)
+                                .url()
+                        : ParviPeer.startOnPostgres(processes, 1, server, port).url();
         return new Bank(kind, url, relay);
     }
 

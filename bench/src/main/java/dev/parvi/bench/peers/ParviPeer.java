@@ -5,7 +5,9 @@ import dev.parvi.persistence.cassandra.server.CassandraOptions.CommitLogSync;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.servers.postgres.PostgresServer;
 import dev.parvi.testkit.ProcessNode;
+import dev.parvi.testkit.TestNode;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,14 +27,41 @@ final class ParviPeer {
 
     /** @param port that of the server, or of a relay */
     static Peer startOnPostgres(Processes processes, int nodes, PostgresServer server, int port) throws IOException {
-        var settings = List.of(
+        return start(processes, "parvi-postgres-" + port, nodes, settingsOf(server, port));
+    }
+
+    /** Starts a node with the command of another build. */
+    static Peer startInstalled(Processes processes, Path parvi, PostgresServer server, int port)
+            throws IOException, InterruptedException {
+        var http = TestNode.freePort();
+        var command = new ArrayList<>(List.of(
+                "env",
+                "JDK_JAVA_OPTIONS=" + Processes.JVM.get(0),
+                parvi.toString(),
+                "run",
+                "--port",
+                "" + http,
+                "--management-port",
+                "" + TestNode.freePort(),
+                "--set",
+                "parvi.node.port=" + TestNode.freePort(),
+                "--data",
+                processes.folder("parvi-" + port).toString()));
+        command.addAll(settingsOf(server, port));
+        processes.start(command.toArray(String[]::new));
+        var url = "http://127.0.0.1:" + http;
+        processes.awaitAnswer("POST", url + "/account/first/deposit", "{\"amount\": 1}");
+        return Peer.at(url);
+    }
+
+    private static List<String> settingsOf(PostgresServer server, int port) {
+        return List.of(
                 "--store",
                 server.url().replace(":" + server.port() + "/", ":" + port + "/"),
                 "--set",
                 "parvi.persistence.postgres.password-file=" + server.passwordFile(),
                 "--set",
                 "parvi.persistence.auto-migrate=on");
-        return start(processes, "parvi-postgres-" + port, nodes, settings);
     }
 
     /** All requests go to one of the nodes. Cassandra has one server. */
