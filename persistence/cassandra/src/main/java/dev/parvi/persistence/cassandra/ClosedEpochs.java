@@ -5,7 +5,10 @@ import dev.parvi.persistence.cassandra.Clocks.Moment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
@@ -21,13 +24,14 @@ final class ClosedEpochs {
 
     private final Requests requests;
     private final FeedCql cql;
-    private final Map<Start, Read> reads = BoundedMaps.lastAdded(PAGES_MAX);
+    private final Map<Start, Read<List<Mark>>> pages = BoundedMaps.lastAdded(PAGES_MAX);
+    private final Map<Long, Read<Set<Integer>>> slices = BoundedMaps.lastAdded(PAGES_MAX);
 
     record Mark(String entity, long revision, long bucket) {}
 
     private record Start(long epoch, int slice, String entity) {}
 
-    private record Read(Moment begun, CompletableFuture<List<Mark>> marks) {}
+    private record Read<T>(Moment begun, CompletableFuture<T> result) {}
 
     ClosedEpochs(Requests requests, FeedCql cql) {
         this.requests = requests;
@@ -35,20 +39,37 @@ final class ClosedEpochs {
     }
 
     /** Returns a page of the announcements from this entity on. The caller must have seen the epoch closed. */
-    synchronized CompletableFuture<List<Mark>> read(long epoch, int slice, String entity) {
-        var start = new Start(epoch, slice, entity);
+    CompletableFuture<List<Mark>> read(long epoch, int slice, String entity) {
+        return shared(slices, epoch, () -> markedSlices(epoch))
+                .thenCompose(marked -> marked.contains(slice)
+                        ? shared(pages, new Start(epoch, slice, entity), () -> marks(epoch, slice, entity))
+                        : CompletableFuture.completedFuture(List.of()));
+    }
+
+    private synchronized <K, T> CompletableFuture<T> shared(
+            Map<K, Read<T>> reads, K key, Supplier<CompletableFuture<T>> read) {
         var now = Clocks.SYSTEM.now();
-        var known = reads.get(start);
-        if (known != null && known.begun.isWithin(SHARED_FOR, now) && !known.marks.isCompletedExceptionally())
-            return known.marks;
-        var marks = requests.send(cql.findMarks(epoch, slice, entity, PAGE))
+        var known = reads.get(key);
+        if (known == null || !known.begun.isWithin(SHARED_FOR, now) || known.result.isCompletedExceptionally()) {
+            known = new Read<>(now, read.get());
+            reads.put(key, known);
+        }
+        return known.result;
+    }
+
+    /** Under light load, most slices of an epoch are empty. */
+    private CompletableFuture<Set<Integer>> markedSlices(long epoch) {
+        return requests.sendForAll(cql.findMarkedEpochs(List.of(epoch)))
+                .thenApply(rows -> rows.stream().map(row -> row.getInt("slice")).collect(Collectors.toSet()));
+    }
+
+    private CompletableFuture<List<Mark>> marks(long epoch, int slice, String entity) {
+        return requests.send(cql.findMarks(epoch, slice, entity, PAGE))
                 .thenApply(rows -> StreamSupport.stream(rows.currentPage().spliterator(), false)
                         .map(row -> new Mark(
                                 String.valueOf(row.getString("entity")),
                                 row.getLong("revision"),
                                 row.getLong("bucket")))
                         .toList());
-        reads.put(start, new Read(now, marks));
-        return marks;
     }
 }

@@ -20,7 +20,7 @@ final class Epochs {
     /** The number of epochs before the current one that are open: entities may still be announced in them. */
     static final long OPEN = 4;
     /** A value that was read within this time is at most one increment behind. */
-    private static final Duration RECENT = LENGTH.dividedBy(2);
+    static final Duration RECENT = LENGTH.dividedBy(2);
 
     /** The maximum number of epochs that one increment deletes, even if fewer epochs are to be kept than before. */
     private static final long FORGOTTEN_MAX = 50;
@@ -65,6 +65,8 @@ final class Epochs {
         synchronized (this) {
             if (since != from.current || clocks.nanos().getAsLong() - sinceNanos < LENGTH.toNanos())
                 return CompletableFuture.completedFuture(null);
+            // All readers of a node get here at the same moment, and their transactions would contend for one row.
+            sinceNanos = clocks.nanos().getAsLong();
         }
         var first = Math.max(from.first, Math.min(from.first + FORGOTTEN_MAX, from.current + 1 - kept));
         return requests.send(cql.moveEpoch(from.current, first)).thenAccept(rows -> {

@@ -130,12 +130,13 @@ final class Feed {
     }
 
     CompletableFuture<FeedPage> page(Slices slices, String prefix, String cursor, int max) {
-        return epochs.read().thenCompose(seen -> {
+        return epochFor(slices, cursor).thenCompose(seen -> {
             var at = cursor.isEmpty() ? Cursor.walk(seen.open()) : Cursor.parse(cursor);
             if (at.epoch() > seen.current()) throw new LostCursor(cursor, "its epoch is in the future");
             var page = new Page(slices, prefix, max, at, seen);
             // Other readers may close epochs while this page is read, and it does not have their events.
             page.delayMillis = delay.millisAt(seen);
+            if (isAtEnd(at, seen)) return advanceEpoch(page).thenApply(moved -> page.toFeedPage(true));
             return fill(page, READS_MAX)
                     .thenCompose(isLast -> epochs.read().thenApply(now -> {
                         // Announcements are deleted only after the first kept epoch has moved past them. What was read
@@ -145,6 +146,23 @@ final class Feed {
                         return page.toFeedPage(isLast);
                     }));
         });
+    }
+
+    /**
+     * Readers at the end share the node's regular read of the epoch. That only delays them: it is no older than the last read of {@link #awaitStored}, and
+     * a search for announcements is shared for as long. A reader that is ahead of it must not stop in the middle of an epoch.
+     */
+    private CompletableFuture<Epochs.Seen> epochFor(Slices slices, String cursor) {
+        return epochs.recent()
+                .thenCompose(seen -> cursor.isEmpty()
+                                || Cursor.parse(cursor).epoch() >= seen.open()
+                                        && !Cursor.parse(cursor).equals(Cursor.epoch(seen.open(), slices.first()))
+                        ? epochs.read()
+                        : CompletableFuture.completedFuture(seen));
+    }
+
+    private static boolean isAtEnd(Cursor at, Epochs.Seen seen) {
+        return !at.walks() && at.epoch() >= seen.open();
     }
 
     /** Reads until the page is full, nothing is left, or the number of reads is used up. Returns whether nothing is left. */

@@ -34,8 +34,8 @@ final class FeedCql {
         findMarks = session.prepare("SELECT entity, revision, bucket FROM " + mark
                 + " WHERE epoch = ? AND slice = ? AND entity >= ? LIMIT ?");
         // With a limit below the page size, Cassandra reads the partitions at once instead of one after the other.
-        findMarkedEpochs = session.prepare(
-                "SELECT epoch FROM " + mark + " WHERE epoch IN ? AND slice IN ? PER PARTITION LIMIT 1 LIMIT 1000");
+        findMarkedEpochs = session.prepare("SELECT epoch, slice FROM " + mark
+                + " WHERE epoch IN ? AND slice IN ? PER PARTITION LIMIT 1 LIMIT 1000");
         findMarksOf = session.prepare("SELECT revision FROM " + mark
                 + " WHERE epoch IN ? AND slice = ? AND entity = ? PER PARTITION LIMIT 1");
         forgetMarks = session.prepare("DELETE FROM " + mark + " WHERE epoch = ? AND slice IN ?");

@@ -90,6 +90,8 @@ final class OneNode {
         var next = epoch(keyspace) + epochs;
         execute("UPDATE " + keyspace + ".feed_epoch SET current = " + next + ", first = " + Math.max(1, next - kept)
                 + " WHERE feed = 0 IF current > 0");
+        // Stores take this long to notice.
+        Requests.after(Epochs.RECENT.toMillis()).join();
     }
 
     static long epoch(String keyspace) {
