@@ -37,6 +37,12 @@ public interface ListStore {
     CompletableFuture<IndexTotals> totals(long index, TotalsPlan plan);
 
     /**
+     * Spreads an index over more partitions, if the store has any and they exceed this number of entries. That takes two calls at least ten minutes
+     * apart, and each blocks. Only call it while all nodes have this method: earlier releases cannot open the store afterwards.
+     */
+    default void grow(long index, int entriesMax) {}
+
+    /**
      * A page of a list.
      *
      * @param next the cursor of the next page; empty after the last one

@@ -6,6 +6,7 @@ import dev.parvi.entity.Entity;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;
+import dev.parvi.sharding.MemberRoles;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.util.Collection;
@@ -15,16 +16,26 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.MemberStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Builds indexes on one node, as soon as all nodes declare the same ones. Nodes announce what they declare as a cluster role. During a
  * rolling update, nodes of the previous release do not write the entries of new indexes.
  */
 final class IndexBuilder {
+    private static final Logger LOG = LoggerFactory.getLogger(IndexBuilder.class);
+
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /** Only the start of a node makes a complete index incomplete again. */
     private static final Duration INTERVAL_IF_COMPLETE = Duration.ofSeconds(5);
+
+    /** Just above the time that {@link ListStore#grow} needs between its steps, because a build fills partitions quickly. */
+    private static final Duration SIZES_INTERVAL = Duration.ofMinutes(11);
+
+    /** About 12 MB. The first partitions of an index get this many at each of its widths. */
+    private static final int PARTITION_ENTRIES_MAX = 250_000;
 
     private static final String ROLE = "indexes-";
 
@@ -35,6 +46,7 @@ final class IndexBuilder {
     private final EntitySnapshots snapshots;
     private boolean isDeclared;
     private long nextReadNanos = System.nanoTime();
+    private long nextSizesNanos = System.nanoTime();
 
     private IndexBuilder(
             Cluster cluster,
@@ -83,10 +95,31 @@ final class IndexBuilder {
             nextReadNanos = System.nanoTime() + INTERVAL_IF_COMPLETE.toNanos();
         BooleanSupplier afterPage = () -> {
             onProgress.run();
+            growIfDue(onProgress);
             return isChosen();
         };
         for (var entity : entities)
             if (state.needsBuild(entity)) new IndexBuild(store, lists, entity, snapshots, afterPage).run();
+        growIfDue(onProgress);
+    }
+
+    private void growIfDue(Runnable onProgress) {
+        if (System.nanoTime() - nextSizesNanos < 0) return;
+        for (var entity : entities)
+            for (var index : entity.type().indexes()) {
+                if (!isChosen() || !MemberRoles.allHave(cluster.system(), MemberRoles.WIDE_INDEXES)) return;
+                try {
+                    lists.grow(index.number(entity.type().name()), PARTITION_ENTRIES_MAX);
+                } catch (RuntimeException failure) {
+                    LOG.warn(
+                            "the index ({}) of {} cannot get more partitions now: {}",
+                            index,
+                            entity.type().name(),
+                            failure.toString());
+                }
+                onProgress.run();
+            }
+        nextSizesNanos = System.nanoTime() + SIZES_INTERVAL.toNanos();
     }
 
     /** Two nodes may be chosen during a partition, which does no harm. */

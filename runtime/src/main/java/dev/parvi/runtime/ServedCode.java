@@ -66,6 +66,7 @@ record ServedCode(
         roles.add(Consumers.EARLY_ROLE);
         roles.add(MemberRoles.EVENT_NAMES);
         roles.add(MemberRoles.JOURNAL);
+        roles.add(MemberRoles.WIDE_INDEXES);
         roles.add(NodeLimits.ROLE);
         if (settings.consumerWorkers() > DeliveryStore.WORKERS) roles.add(Consumers.DIVISION_ROLE);
         if (settings.runsConsumers()) roles.addAll(Consumers.roles(consumers, types()));

@@ -14,6 +14,9 @@ public final class MemberRoles {
     /** The role of a node that reads the journals of processes. */
     public static final String JOURNAL = "process-journal";
 
+    /** The role of a node that reads indexes with more partitions than they began with. */
+    public static final String WIDE_INDEXES = "wide-indexes";
+
     private MemberRoles() {}
 
     /** Returns whether every member has the role, also those that are joining or leaving. Thread-safe. */

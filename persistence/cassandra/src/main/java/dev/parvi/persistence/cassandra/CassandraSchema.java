@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
@@ -31,6 +32,9 @@ final class CassandraSchema {
     private static final Logger LOG = LoggerFactory.getLogger(CassandraSchema.class);
 
     static final int VERSION = 5;
+
+    /** Has the same tables, and an index that has {@linkplain ListSlices grown}. Earlier releases would miss entries, so they must refuse it. The next script needs the number 7. */
+    static final int WIDE_INDEXES = 6;
     /** The first version whose nodes append plainly. Nodes of older releases do not respect their fences. */
     private static final int PLAIN_APPENDS = 3;
 
@@ -91,8 +95,12 @@ final class CassandraSchema {
         var isAltered = !compactsEntries();
         if (isAltered) change(COMPACT_ENTRIES);
         if (from < VERSION) return "the keyspace " + keyspace + " went from schema version " + from + " to " + VERSION;
-        return "the keyspace " + keyspace + " has schema version " + VERSION + " already"
+        return "the keyspace " + keyspace + " has schema version " + from + " already"
                 + (isAltered ? "; the table list_entry is now compacted sooner" : "");
+    }
+
+    void allowWideIndexes() {
+        meta.moveVersion(WIDE_INDEXES);
     }
 
     void warnOfSlowLists() {
@@ -114,10 +122,10 @@ final class CassandraSchema {
     }
 
     private void refuseNewer(int version) {
-        if (version > VERSION)
+        if (version > WIDE_INDEXES)
             throw new UnusableStore(
                     "the keyspace " + keyspace + " has schema version " + version + ", but this release supports up to "
-                            + VERSION + ": use the release that wrote it, or a newer one");
+                            + WIDE_INDEXES + ": use the release that wrote it, or a newer one");
     }
 
     private void createKeyspace() {
@@ -144,7 +152,7 @@ final class CassandraSchema {
                 .flatMap(found -> found.getTable("meta"))
                 .isPresent();
         if (!exists) return OptionalInt.empty();
-        return meta.version(VERSION);
+        return meta.version(Set.of(String.valueOf(VERSION), String.valueOf(WIDE_INDEXES)));
     }
 
     private void change(String statement) {

@@ -78,7 +78,9 @@ final class CassandraStore implements EventStore {
         var appends = new CassandraAppends(
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings, permit);
         var versions = new ListVersions(requests, listCql, conditionalWrites, histories, settings.liveEntitiesMax());
-        this.lists = new Lists(requests, listCql, appends, versions, clocks.millis(), permit);
+        var slices = new ListSlices(
+                requests, listCql, clocks, new CassandraSchema(session, keyspace, settings)::allowWideIndexes);
+        this.lists = new Lists(requests, listCql, appends, versions, slices, clocks.millis(), permit);
         this.writes = new AppendQueue(lists::execute, common, settings, counters);
         this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos(), permit, new TimerSweep(timer));
     }

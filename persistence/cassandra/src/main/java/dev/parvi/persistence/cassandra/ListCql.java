@@ -18,13 +18,14 @@ import java.util.stream.Collectors;
 
 /** Prepares the statements for entries in indexes. All of them use a quorum and can be repeated. */
 final class ListCql {
-    /** The number of partitions of an index, over which entities are spread. Stored data depends on it. */
+    /** The number of partitions with which an index {@linkplain ListSlices begins}. Stored data depends on it. */
     static final int SLICES = 16;
 
     private final CassandraSettings.Scope scope;
     private final PreparedStatement add;
     private final PreparedStatement remove;
     private final PreparedStatement find;
+    private final PreparedStatement scan;
     private final PreparedStatement read;
     private final PreparedStatement readBackwards;
     private final PreparedStatement addVersion;
@@ -42,6 +43,7 @@ final class ListCql {
         remove = session.prepare(
                 "DELETE FROM " + entry + " USING TIMESTAMP ? WHERE list = ? AND slice = ? AND key = ? AND entity = ?");
         var range = "SELECT key, entity FROM " + entry + " WHERE list = ? AND slice = ?";
+        scan = session.prepare(range);
         find = session.prepare(range + " AND key = ? AND entity = ?");
         read = session.prepare(range + " AND (key, entity) > (?, ?) AND (key, entity) < (?, ?) LIMIT ?");
         readBackwards = session.prepare(range + " AND (key, entity) < (?, ?) AND (key, entity) > (?, ?)"
@@ -57,17 +59,21 @@ final class ListCql {
         findVersionsIn = session.prepare(versions + " AND revision >= ? AND revision < ?");
     }
 
-    Statement<?> add(String entity, ListEntry entry, long time) {
-        return quorum(add.bind(entry.index(), slice(entity), entry.key().asReadOnlyByteBuffer(), entity, time));
+    Statement<?> add(String entity, ListEntry entry, int slice, long time) {
+        return quorum(add.bind(entry.index(), slice, entry.key().asReadOnlyByteBuffer(), entity, time));
     }
 
-    Statement<?> remove(String entity, ListEntry entry, long time) {
+    Statement<?> remove(String entity, ListEntry entry, int slice, long time) {
         return quorum(Tombstones.shortLived(
-                remove.bind(time, entry.index(), slice(entity), entry.key().asReadOnlyByteBuffer(), entity)));
+                remove.bind(time, entry.index(), slice, entry.key().asReadOnlyByteBuffer(), entity)));
     }
 
-    Statement<?> find(String entity, ListEntry entry) {
-        return quorum(find.bind(entry.index(), slice(entity), entry.key().asReadOnlyByteBuffer(), entity));
+    Statement<?> scan(long index, int slice) {
+        return quorum(Tombstones.uncounted(scan.bind(index, slice)));
+    }
+
+    Statement<?> find(String entity, ListEntry entry, int slice) {
+        return quorum(find.bind(entry.index(), slice, entry.key().asReadOnlyByteBuffer(), entity));
     }
 
     Statement<?> read(long index, int slice, boolean isDescending, Position start, Position end, int max) {
@@ -105,8 +111,10 @@ final class ListCql {
         return quorum(Tombstones.uncounted(findVersionsIn.bind(entity, from, before)));
     }
 
-    private static int slice(String entity) {
-        return Math.floorMod(entity.hashCode(), SLICES);
+    static Position positionOf(Row row) {
+        return new Position(
+                Histories.bytes(row.getByteBuffer("key")),
+                ByteString.copyFromUtf8(String.valueOf(row.getString("entity"))));
     }
 
     private BoundStatement quorum(BoundStatement statement) {

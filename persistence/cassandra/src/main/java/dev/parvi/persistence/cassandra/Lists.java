@@ -1,8 +1,5 @@
 package dev.parvi.persistence.cassandra;
 
-import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.cql.Statement;
-import com.google.protobuf.ByteString;
 import dev.parvi.core.lists.IndexTotals;
 import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.lists.ListRange;
@@ -16,11 +13,11 @@ import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore.LostCursor;
-import dev.parvi.persistence.ListMerge;
 import dev.parvi.persistence.ListMerge.Position;
 import dev.parvi.persistence.ListStore;
 import dev.parvi.persistence.cassandra.ListCql.Version;
 import dev.parvi.persistence.cassandra.ListVersions.Newest;
+import dev.parvi.persistence.cassandra.PageScan.Candidate;
 import dev.parvi.persistence.cassandra.Requests.RequestFailure;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +55,7 @@ final class Lists implements ListStore {
     private final ListCql cql;
     private final CassandraAppends appends;
     private final ListVersions versions;
+    private final ListSlices slices;
     private final LongSupplier millis;
     private final WritePermit permit;
     private final LongTotals totals = new LongTotals();
@@ -69,6 +66,7 @@ final class Lists implements ListStore {
             ListCql cql,
             CassandraAppends appends,
             ListVersions versions,
+            ListSlices slices,
             LongSupplier millis,
             WritePermit permit) {
         this.permit = permit;
@@ -76,6 +74,7 @@ final class Lists implements ListStore {
         this.cql = cql;
         this.appends = appends;
         this.versions = versions;
+        this.slices = slices;
         this.millis = millis;
     }
 
@@ -106,7 +105,16 @@ final class Lists implements ListStore {
     }
 
     private CompletableFuture<?> addEntries(String entity, Version version) {
-        return sendAll(version.entries().stream().map(entry -> cql.add(entity, entry, version.time())));
+        return all(version.entries().stream()
+                .map(entry -> slices.recent(entry.index())
+                        .thenCompose(width ->
+                                requests.send(cql.add(entity, entry, width.sliceOf(entity), version.time())))));
+    }
+
+    private CompletableFuture<Void> remove(String entity, ListEntry entry, long time) {
+        return slices.recent(entry.index())
+                .thenCompose(width -> all(width.possibleSlicesOf(entity)
+                        .map(slice -> requests.send(cql.remove(entity, entry, slice, time)))));
     }
 
     private long timeAfter(Newest before) {
@@ -129,11 +137,11 @@ final class Lists implements ListStore {
         var others = obsolete.stream()
                 .filter(version -> !version.isOf(counting.revision(), counting.writer()))
                 .toList();
-        return sendAll(obsolete.stream()
+        return all(obsolete.stream()
                         .flatMap(version -> version.entries().stream())
                         .filter(entry -> !counting.entries().contains(entry))
                         .distinct()
-                        .map(entry -> cql.remove(entity, entry, counting.time())))
+                        .map(entry -> remove(entity, entry, counting.time())))
                 .thenCompose(removed -> others.isEmpty()
                         ? CompletableFuture.completedFuture(null)
                         : requests.send(cql.removeVersions(entity, others, kept)));
@@ -191,10 +199,19 @@ final class Lists implements ListStore {
      * events lack. A later timestamp loses no entry: at worst, an obsolete one remains until the entity changes again.
      */
     private CompletableFuture<Boolean> reveal(String entity, ListEntry entry) {
-        return requests.sendForAll(cql.find(entity, entry))
-                .thenCompose(rows -> rows.isEmpty()
-                        ? requests.send(cql.add(entity, entry, now())).thenApply(added -> true)
-                        : CompletableFuture.completedFuture(false));
+        return slices.recent(entry.index())
+                .thenCompose(width -> Requests.forEach(
+                                width.possibleSlicesOf(entity).toList(),
+                                slice -> requests.sendForAll(cql.find(entity, entry, slice)))
+                        .thenCompose(found -> found.stream().allMatch(List::isEmpty)
+                                ? requests.send(cql.add(entity, entry, width.sliceOf(entity), now()))
+                                        .thenApply(added -> true)
+                                : CompletableFuture.completedFuture(false)));
+    }
+
+    @Override
+    public void grow(long index, int entriesMax) {
+        slices.grow(index, entriesMax);
     }
 
     @Override
@@ -203,10 +220,12 @@ final class Lists implements ListStore {
                 index,
                 plan,
                 max -> contract(new TotalsScan(requests, cql, index, plan, max)
-                        .run((entity, found) -> versions.forList(entity)
-                                .thenCompose(newest -> Futures.inTurn(
-                                                found, entry -> removeIfObsolete(entity, entry, newest))
-                                        .thenApply(removed -> newest.entries())))));
+                        .run(
+                                slices.read(index),
+                                (entity, found) -> versions.forList(entity)
+                                        .thenCompose(newest -> Futures.inTurn(
+                                                        found, entry -> removeIfObsolete(entity, entry, newest))
+                                                .thenApply(removed -> newest.entries())))));
     }
 
     @Override
@@ -218,43 +237,33 @@ final class Lists implements ListStore {
     public CompletableFuture<ListPage> read(
             long index, List<ListRange> ranges, boolean isDescending, String cursor, int max) {
         try {
-            return read(index, ranges, isDescending, max, new ListMerge<>(isDescending, cursor, max));
+            return read(
+                    index,
+                    ranges,
+                    isDescending,
+                    max,
+                    new PageScan(requests, cql, index, ranges, isDescending, cursor, max));
         } catch (LostCursor wrong) {
             return CompletableFuture.failedFuture(wrong);
         }
     }
 
     private CompletableFuture<ListPage> read(
-            long index, List<ListRange> ranges, boolean isDescending, int max, ListMerge<Candidate> merge) {
-        var parts = ranges.stream()
-                .filter(range -> !merge.isDone(range))
-                .flatMap(range -> IntStream.range(0, ListCql.SLICES).mapToObj(slice -> new Part(range, slice)))
-                .toList();
-        return contract(Requests.forEach(
-                        parts,
-                        part -> requests.sendForAll(cql.read(
-                                        index,
-                                        part.slice,
-                                        isDescending,
-                                        merge.start(part.range),
-                                        merge.end(part.range),
-                                        max))
-                                .thenApply(rows -> new Found(part.range, rows)))
-                .thenCompose(found -> {
-                    found.forEach(each -> each.addTo(merge, index));
-                    return Requests.forEach(
-                            List.copyOf(merge.page().entrySet()),
-                            each -> check(ranges, each)
-                                    .thenApply(extent -> extent.map(current -> Map.entry(each.getKey(), current))));
-                })
-                .thenCompose(checked -> {
-                    var current =
-                            new TreeMap<Position, EntityExtent>(merge.page().comparator());
-                    checked.forEach(each -> each.ifPresent(entry -> current.put(entry.getKey(), entry.getValue())));
-                    return current.isEmpty() && !merge.next().isEmpty()
-                            ? read(index, ranges, isDescending, merge.next(), max)
-                            : CompletableFuture.completedFuture(ListPage.of(current, merge.next()));
-                }));
+            long index, List<ListRange> ranges, boolean isDescending, int max, PageScan scan) {
+        return contract(scan.run(slices.read(index))
+                .thenCompose(merge -> Requests.forEach(
+                                List.copyOf(merge.page().entrySet()),
+                                each -> check(ranges, each)
+                                        .thenApply(extent -> extent.map(current -> Map.entry(each.getKey(), current))))
+                        .thenCompose(checked -> {
+                            var current = new TreeMap<Position, EntityExtent>(
+                                    merge.page().comparator());
+                            checked.forEach(
+                                    each -> each.ifPresent(entry -> current.put(entry.getKey(), entry.getValue())));
+                            return current.isEmpty() && !merge.next().isEmpty()
+                                    ? read(index, ranges, isDescending, merge.next(), max)
+                                    : CompletableFuture.completedFuture(ListPage.of(current, merge.next()));
+                        })));
     }
 
     /** Returns the entity if its current entries contain the one that was found. Deletes that entry otherwise. */
@@ -284,12 +293,12 @@ final class Lists implements ListStore {
                 entity,
                 versions.isProven(entity, counting)
                         .thenCompose(isProven -> isProven
-                                ? requests.send(cql.remove(entity, entry, counting.time()))
+                                ? remove(entity, entry, counting.time())
                                 : CompletableFuture.completedFuture(null)));
     }
 
-    private CompletableFuture<?> sendAll(Stream<Statement<?>> statements) {
-        return CompletableFuture.allOf(statements.map(requests::send).toArray(CompletableFuture[]::new));
+    private static CompletableFuture<Void> all(Stream<CompletableFuture<?>> sent) {
+        return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new));
     }
 
     private static CompletableFuture<Void> ignoringFailure(String entity, CompletableFuture<?> deletion) {
@@ -303,21 +312,4 @@ final class Lists implements ListStore {
         return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                 Failures.cause(failure) instanceof Rejection tooLarge ? tooLarge : RequestFailure.toContract(failure)));
     }
-
-    /** The part of a range that is in one partition. */
-    private record Part(ListRange range, int slice) {}
-
-    private record Found(ListRange range, List<Row> rows) {
-        void addTo(ListMerge<Candidate> merge, long index) {
-            for (var row : rows) {
-                var entity = String.valueOf(row.getString("entity"));
-                var key = Histories.bytes(row.getByteBuffer("key"));
-                var candidate = new Candidate(entity, new ListEntry(index, key));
-                merge.add(range, new Position(key, ByteString.copyFromUtf8(entity)), candidate);
-            }
-        }
-    }
-
-    /** A row of an index, which may be obsolete. */
-    private record Candidate(String entity, ListEntry entry) {}
 }

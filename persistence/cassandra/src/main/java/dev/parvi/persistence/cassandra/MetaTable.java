@@ -8,6 +8,7 @@ import dev.parvi.persistence.cassandra.CassandraSettings.Scope;
 import dev.parvi.persistence.cassandra.Requests.RequestFailure;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,16 +30,16 @@ final class MetaTable {
     /**
      * Returns the version of the schema, or an empty result if there are no tables.
      *
-     * @param expected the version that is also accepted if only this datacenter confirms it
+     * @param expected the versions that are also accepted if only this datacenter confirms them
      */
-    OptionalInt version(int expected) {
+    OptionalInt version(Set<String> expected) {
         var query = find(VERSION).setConsistencyLevel(ConsistencyLevel.SERIAL);
         var found = Requests.repeat(
                 () -> {
                     var row = session.execute(query).one();
                     return row == null ? "" : String.valueOf(row.getString("value"));
                 },
-                failure -> findHere(VERSION, String.valueOf(expected), failure));
+                failure -> findHere(VERSION, expected, failure));
         return found.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(found));
     }
 
@@ -63,19 +64,21 @@ final class MetaTable {
                     var row = rows.wasApplied() ? null : rows.one();
                     return row == null ? ours : String.valueOf(row.getString("value"));
                 },
-                failure -> findHere(name, ours, failure));
+                failure -> findHere(name, Set.of(ours), failure));
     }
 
     /**
      * Reads from this datacenter alone if too few replicas of all datacenters are available to agree. Appends with the local scope do not
      * need the other datacenters either. The read is a plain one, because half of the replicas must not complete a transaction of all.
      */
-    private Optional<String> findHere(String name, String expected, DriverException failure) {
+    private Optional<String> findHere(String name, Set<String> expected, DriverException failure) {
         if (scope == Scope.GLOBAL || RequestFailure.of(failure) == RequestFailure.UNCERTAIN) return Optional.empty();
+        String found;
         try {
             var row = session.execute(find(name).setConsistencyLevel(ConsistencyLevel.LOCAL_QUORUM))
                     .one();
-            if (row == null || !expected.equals(row.getString("value"))) return Optional.empty();
+            found = row == null ? "" : String.valueOf(row.getString("value"));
+            if (!expected.contains(found)) return Optional.empty();
         } catch (DriverException unanswered) {
             return Optional.empty();
         }
@@ -83,8 +86,8 @@ final class MetaTable {
                 "too few replicas of {} answer in all datacenters together; this one says that {} is \"{}\", as expected",
                 table,
                 name,
-                expected);
-        return Optional.of(expected);
+                found);
+        return Optional.of(found);
     }
 
     private SimpleStatement find(String name) {

@@ -59,10 +59,13 @@ final class TotalsScan {
 
     /** @param current returns the entries of an entity, and deletes the obsolete ones among those with which it was found */
     CompletableFuture<Optional<IndexTotals>> run(
+            CompletableFuture<ListSlices.Width> width,
             BiFunction<String, Set<ListEntry>, CompletableFuture<Set<ListEntry>>> current) {
         var ranges = plan.list().ranges();
-        return Futures.inTurn(ranges, this::find)
-                .thenCompose(once -> Futures.inTurn(ranges, this::find))
+        Function<ListRange, CompletableFuture<Void>> find =
+                range -> width.thenCompose(known -> find(range, known.announced()));
+        return Futures.inTurn(ranges, find::apply)
+                .thenCompose(once -> Futures.inTurn(ranges, find::apply))
                 .thenCompose(twice ->
                         isIncomplete && isShort ? CompletableFuture.completedFuture(Optional.empty()) : count(current));
     }
@@ -84,16 +87,18 @@ final class TotalsScan {
                 });
     }
 
-    /** A long scan reads one partition at a time, which limits its memory. */
-    private CompletableFuture<Void> find(ListRange range) {
+    /** A long scan reads a sixteenth of the partitions at a time, and at most eight, which limits its memory. */
+    private CompletableFuture<Void> find(ListRange range, int width) {
         var from = new Position(range.from(), ByteString.EMPTY);
         var to = new Position(range.to(), ByteString.EMPTY);
-        var slices = IntStream.range(0, ListCql.SLICES).boxed().toList();
+        var slices = IntStream.range(0, width).boxed().toList();
         Function<Integer, CompletableFuture<Void>> read = slice -> isIncomplete
                 ? Futures.done()
                 : requests.sendForAll(cql.read(index, slice, false, from, to, foundMax + 1))
                         .thenAccept(this::remember);
-        return isShort ? Requests.forEach(slices, read).thenAccept(done -> {}) : Futures.inTurn(slices, read::apply);
+        return isShort
+                ? Requests.forEach(slices, read).thenAccept(done -> {})
+                : Futures.atOnce(slices, Math.min(8, width / ListCql.SLICES), read::apply);
     }
 
     private synchronized void remember(List<Row> rows) {

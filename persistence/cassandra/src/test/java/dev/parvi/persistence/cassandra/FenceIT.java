@@ -180,7 +180,7 @@ final class FenceIT {
         assertThatThrownBy(() -> OneNode.open(url))
                 .isInstanceOf(UnusableStore.class)
                 .hasMessage("the keyspace " + keyspace + " has schema version 99, but this release supports up to "
-                        + CassandraSchema.VERSION + ":"
+                        + CassandraSchema.WIDE_INDEXES + ":"
                         + " use the release that wrote it, or a newer one");
     }
 

@@ -102,7 +102,8 @@ final class ManyChangesIT {
         var batch = BatchStatement.builder(BatchType.UNLOGGED);
         for (var n = from; n < to; n++) {
             var entry = new ListEntry(IndexClient.INDEX, ByteString.copyFromUtf8(key(word, n)));
-            var deletion = (BoundStatement) cql.remove(entity.apply(n), entry, nowMicros());
+            var deletion = (BoundStatement) cql.remove(
+                    entity.apply(n), entry, Math.floorMod(entity.apply(n).hashCode(), ListCql.SLICES), nowMicros());
             batch.addStatement(deletion).setNowInSeconds(deletion.getNowInSeconds());
             if (batch.getStatementsCount() == 250 || n == to - 1) {
                 OneNode.administrator().execute(batch.build());

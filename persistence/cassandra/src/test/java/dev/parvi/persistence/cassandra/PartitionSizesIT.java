@@ -29,7 +29,7 @@ final class PartitionSizesIT {
         var entry = new ListEntry(1, ByteString.copyFromUtf8("12345678"));
         get(Requests.forEach(IntStream.range(0, ENTITIES).boxed().toList(), n -> {
             var timer = new Timer("account/" + n, "end", 1, n, ByteString.EMPTY);
-            return session.executeAsync(lists.add(timer.entity(), entry, 1))
+            return session.executeAsync(lists.add(timer.entity(), entry, n % ListCql.SLICES, 1))
                     .thenCompose(added -> session.executeAsync(timers.addTime(".consumer/ends/0-3", timer)))
                     .toCompletableFuture();
         }));
