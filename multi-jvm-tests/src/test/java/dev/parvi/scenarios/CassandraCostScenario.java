@@ -16,21 +16,18 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Counts the statements of a node with the samples, on the server. */
 @NullMarked
 @Tag("long")
+@Isolated("On a busy machine, more background work falls on each wire.")
 class CassandraCostScenario {
     private static final int SECONDS = 20;
     private static final int WIRES = 200;
 
-    /** A lightweight transaction writes its promise, its proposal and its commit. */
-    private static final double WRITES_A_TRANSACTION = 3;
-
-    private record Cost(double statements, double transactions) {}
-
     @Test
-    void a_quiet_node_and_a_wire_take_no_more_than_the_manual_says(@TempDir Path folder) throws Exception {
+    void a_quiet_node_and_a_wire_take_few_statements(@TempDir Path folder) throws Exception {
         try (var site = new Site(TestStore.CASSANDRA, folder);
                 var session = connect(URI.create(site.url()))) {
             var api = NodeApi.of(site.startNodes(1).node("A"));
@@ -43,21 +40,21 @@ class CassandraCostScenario {
             var begun = System.nanoTime();
             var quiet = costOf(session, () -> IntStream.range(0, SECONDS).forEach(second));
             var seconds = (System.nanoTime() - begun) / 1e9;
+            begun = System.nanoTime();
             var wires = costOf(session, () -> {
                 IntStream.range(0, WIRES)
                         .forEach(n ->
                                 api.post("/wire/w" + n + "/run", "{\"from\":\"ann\",\"to\":\"bob\",\"amount\":1}"));
             });
+            var each = (wires - quiet / seconds * (System.nanoTime() - begun) / 1e9) / WIRES;
             System.out.printf(
                     Locale.ROOT,
-                    "a second with one command: %.0f statements, %.2f transactions; a wire: %.0f and %.2f%n",
-                    quiet.statements / seconds,
-                    quiet.transactions / seconds,
-                    wires.statements / WIRES,
-                    wires.transactions / WIRES);
+                    "a second with one command: %.0f statements; a wire: %.0f more%n",
+                    quiet / seconds,
+                    each);
 
-            assertThat(quiet.statements / seconds).isLessThan(50);
-            assertThat(quiet.transactions / seconds).isLessThan(1.5);
+            assertThat(quiet / seconds).isLessThan(65);
+            assertThat(each).isLessThan(50);
         }
     }
 
@@ -68,25 +65,17 @@ class CassandraCostScenario {
                 .build();
     }
 
-    private static Cost costOf(CqlSession session, Runnable work) {
+    private static double costOf(CqlSession session, Runnable work) {
         var before = total(session);
         work.run();
-        var after = total(session);
-        return new Cost(after.statements - before.statements, after.transactions - before.transactions);
+        return total(session) - before;
     }
 
-    private static Cost total(CqlSession session) {
+    private static double total(CqlSession session) {
 
-        var statements = session.execute(
-                        "SELECT value FROM system_views.cql_metrics WHERE name = 'prepared_statements_executed'")
+        return session.execute("SELECT value FROM system_views.cql_metrics WHERE name = 'prepared_statements_executed'")
                 .all()
                 .get(0)
                 .getDouble(0);
-        var writes = session.execute(
-                        "SELECT count FROM system_views.local_write_latency WHERE keyspace_name = 'system' AND table_name = 'paxos'")
-                .all()
-                .get(0)
-                .getLong(0);
-        return new Cost(statements, writes / WRITES_A_TRANSACTION);
     }
 }

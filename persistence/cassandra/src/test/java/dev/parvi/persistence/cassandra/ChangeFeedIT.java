@@ -21,12 +21,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -143,6 +146,31 @@ final class ChangeFeedIT {
                     .flatMap(EventStore.FeedPage::events)
                     .map(EventStore.StoredEvent::entity)
                     .containsExactly("a/1", "a/1", "b/1");
+        }
+    }
+
+    @Test
+    void one_reader_of_a_node_tries_to_move_the_epoch() {
+        var moves = new AtomicInteger();
+        var nanos = new AtomicLong();
+        try (var store = CassandraStore.open(
+                OneNode.settings(url),
+                CassandraSettings.from(OneNode.config(url)),
+                real -> InterceptedSession.sending(real, request -> {
+                    if (request instanceof BoundStatement bound
+                            && bound.getPreparedStatement()
+                                    .getQuery()
+                                    .startsWith("UPDATE " + keyspace() + ".feed_epoch")) moves.incrementAndGet();
+                    return real.executeAsync(request);
+                }),
+                new Clocks(nanos::get, System::currentTimeMillis))) {
+            var start = get(store.feedEnd());
+            new StoreClient(store).append("a/1", 0, "w", "one");
+            nanos.addAndGet(Epochs.LENGTH.toNanos());
+
+            get(Requests.forEach(Collections.nCopies(40, start), cursor -> store.feed(Slices.ALL, "", cursor, 10)));
+
+            assertThat(moves).hasValue(1);
         }
     }
 
