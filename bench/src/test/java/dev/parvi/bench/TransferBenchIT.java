@@ -26,7 +26,7 @@ class TransferBenchIT {
         var figures = run("--count", "--peers=process,consumer");
 
         assertThat(Figures.of("commits", figures)).containsExactly(6, 5);
-        assertThat(Figures.of("round trips", figures)[0]).isLessThanOrEqualTo(8);
+        assertThat(Figures.of("round trips", figures)[0]).isLessThanOrEqualTo(6);
     }
 
     @Test

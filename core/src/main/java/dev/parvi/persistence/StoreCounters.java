@@ -59,7 +59,7 @@ public final class StoreCounters {
     private void onFenced(Append append, Fenced lost) {
         // Parvi's own logs have several writers by design: nodes that start together, operators, and purges. The
         // slower ones read what the others have written and continue.
-        if (!DataKind.isEntity(append.entity())) return;
+        if (!DataKind.isEntity(append.entity()) || StoredEvents.startsProcess(append)) return;
         fenced.increment();
         // Only a companion has lost, which a slow delivery causes without a second owner.
         if (lost.headRevision() == append.expectedRevision()) return;

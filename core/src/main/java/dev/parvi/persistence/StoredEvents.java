@@ -12,6 +12,7 @@ import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.JournalRecord;
+import dev.parvi.protobuf.ProcessEvent;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,14 @@ public final class StoredEvents {
         } catch (InvalidProtocolBufferException newer) {
             return null;
         }
+    }
+
+    /** Returns whether this is the first append of a process. It is fenced without a second owner if a client repeats an old request. */
+    public static boolean startsProcess(EventLog.Append append) {
+        var first = new StoredEvent(
+                append.entity(), 1, append.writer(), append.records().get(0).bytes());
+        return append.expectedRevision() == 0
+                && record(first).getType().equals(ProcessEvent.getDescriptor().getFullName());
     }
 
     /** Returns the append that stores these events. */

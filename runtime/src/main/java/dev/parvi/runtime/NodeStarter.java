@@ -214,7 +214,7 @@ final class NodeStarter {
                         system,
                         code.types(),
                         new ClientWithLists(entities, journal.plainStore(), generation::cursors),
-                        (about, revision, atMost) -> entities.awaitHead(about.type(), about.id(), revision, atMost),
+                        entities::awaitChange,
                         all.http())
                 : null;
         if (local != null) termination.thenRun(local::close);

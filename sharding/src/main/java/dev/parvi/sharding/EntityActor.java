@@ -3,6 +3,7 @@ package dev.parvi.sharding;
 import com.google.protobuf.Message;
 import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.NewProcesses;
 import dev.parvi.core.outcomes.Owner;
 import dev.parvi.core.outcomes.Sequencer;
 import dev.parvi.core.removal.Purger;
@@ -21,6 +22,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.metrics.EntityMetrics.End;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.sharding.threads.NodeThreads;
@@ -94,6 +96,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         this.recovered = new RecoveryProgress(pipeline);
         this.quarantined = node.quarantine().reason(persistenceId);
         this.live = node.onStarted(type, persistenceId, getSelf());
+        if (node.starts().take(persistenceId) && quarantined == null) sequencer.presumeNew();
     }
 
     /** The actor's name is the URL-encoded entity id, as sharding names it. */
@@ -146,6 +149,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     @Override
     public Recovery recovery() {
+        if (sequencer.isUnconfirmed()) return Recovery.create(SnapshotSelectionCriteria.none(), NewProcesses.UNREAD);
         return quarantined == null ? Recovery.create() : Recovery.none();
     }
 
@@ -170,9 +174,11 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private void onRecovered() {
         var unreadable = recovered.unreadable();
         if (unreadable != null) quarantine(recovered.reason(), unreadable);
-        if (!isOurs(type) && node.store().mayGetLateAppend(persistenceId)) sequencer.expectLateAppend();
         var nanos = live.onRead(quarantined != null);
-        publish(pipeline.version().shownRevision());
+        if (!sequencer.isUnconfirmed()) {
+            if (!isOurs(type) && node.store().mayGetLateAppend(persistenceId)) sequencer.expectLateAppend();
+            publish(pipeline.version().shownRevision());
+        }
         sequencer.onStored(pipeline.revision());
         if (quarantined != null) {
             node.quarantine().scheduleEnd(persistenceId, getContext());
@@ -340,7 +346,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         sequencer.onStored(live.storedRevision());
         if (snapshots != null && !snapshots.isEmpty() && snapshots.getFirst().getRevision() <= live.storedRevision())
             save(snapshots.removeFirst());
-        watchers.onStored(live.shownRevision(), this::sendHead);
+        watchers.onStored(live.shownRevision(), hasEnded(), this::sendHead);
         if (!isOurs(type)) node.onStored(type, persistenceId, live.storedRevision(), event);
         stopIfSettled();
     }
@@ -351,13 +357,23 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void onWatch(HeadWatch watch) {
-        if (isStopping || watch.beyond() < live.shownRevision()) sendHead(getSender());
+        if (isStopping || watch.isDue(head(), hasEnded())) sendHead(getSender());
         else watchers.add(getSender(), watch, System.currentTimeMillis());
-        if (sequencer.mayFallBehind()) sequencer.checkHead();
+        sequencer.checkHead();
     }
 
     private void sendHead(ActorRef to) {
-        to.tell(new HeadWatch.Reply(type, id, live.shownRevision()), getSelf());
+        to.tell(new HeadWatch.Reply(type, id, head()), getSelf());
+    }
+
+    /** A stream begins at this revision, so it must not be a presumed one. */
+    private long head() {
+        return sequencer.isUnconfirmed() ? NewProcesses.UNREAD : live.shownRevision();
+    }
+
+    /** The end may not be stored yet. A query that follows waits for that. */
+    private boolean hasEnded() {
+        return !(pipeline.state() instanceof ProcessState process) || process.getStatus() != ProcessInfo.Status.RUNNING;
     }
 
     private void onUnreadable(UnreadableCommand command) {
@@ -419,21 +435,25 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     /** Pekko stops the actor after this. */
     @Override
     public void onPersistFailure(Throwable cause, Object event, long revision) {
-        log.warn("{} stops, revision {} was not stored: {}", persistenceId, revision, cause.toString());
+        if (!sequencer.isUnconfirmed())
+            log.warn("{} stops, revision {} was not stored: {}", persistenceId, revision, cause.toString());
         abandon(cause);
     }
 
     @Override
     public void fail(Throwable cause) {
-        log.warn("{} stops, because it may differ from the store: {}", persistenceId, cause.toString());
+        if (!sequencer.isUnconfirmed())
+            log.warn("{} stops, because it may differ from the store: {}", persistenceId, cause.toString());
         abandon(cause);
         getContext().stop(getSelf());
     }
 
     /** If the cause is a rejection, it concerns the first command that waits. */
     private void abandon(Throwable cause) {
-        node.onUnstored(persistenceId, cause);
-        end = End.FAILED;
+        // A wrong presumption is no failure. If the store has failed, the next attempt reports it.
+        if (sequencer.isUnconfirmed()) node.starts().onWrong(type);
+        else node.onUnstored(persistenceId, cause);
+        end = sequencer.isUnconfirmed() ? End.PASSIVATED : End.FAILED;
         live.onLeaving();
         var unstored = new ArrayList<PendingCommand>();
         sequencer.abandon(unstored::add);

@@ -1,6 +1,7 @@
 package dev.parvi.sharding;
 
 import dev.parvi.entity.EntityCommand;
+import java.util.function.Consumer;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,15 @@ import org.jspecify.annotations.Nullable;
 final class EntityMessages implements ShardRegion.MessageExtractor {
     private final String[] shards;
 
+    private final Consumer<EntityCommand> onDelivery;
+
     EntityMessages(int shards) {
+        this(shards, command -> {});
+    }
+
+    /** @param onDelivery gets each command before its shard passes it to the entity, or creates the entity */
+    EntityMessages(int shards, Consumer<EntityCommand> onDelivery) {
+        this.onDelivery = onDelivery;
         this.shards = new String[shards];
         for (var shard = 0; shard < shards; shard++) this.shards[shard] = Integer.toString(shard);
     }
@@ -22,7 +31,9 @@ final class EntityMessages implements ShardRegion.MessageExtractor {
 
     @Override
     public Object entityMessage(Object message) {
-        return message instanceof EntityCommand command ? new TimedCommand(command, System.nanoTime()) : message;
+        if (!(message instanceof EntityCommand command)) return message;
+        onDelivery.accept(command);
+        return new TimedCommand(command, System.nanoTime());
     }
 
     @Override

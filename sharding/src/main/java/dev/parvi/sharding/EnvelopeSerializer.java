@@ -239,11 +239,17 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
                 .setEntityId(watch.id())
                 .setBeyond(watch.beyond())
                 .setDeadlineMillis(watch.deadlineMillis())
+                .setAwaitsEnd(watch.awaitsEnd())
                 .build();
     }
 
     private static HeadWatch fromProto(dev.parvi.protobuf.HeadWatch watch) {
-        return new HeadWatch(watch.getEntityType(), watch.getEntityId(), watch.getBeyond(), watch.getDeadlineMillis());
+        return new HeadWatch(
+                watch.getEntityType(),
+                watch.getEntityId(),
+                watch.getBeyond(),
+                watch.getDeadlineMillis(),
+                watch.getAwaitsEnd());
     }
 
     private static MessageLite toProto(HeadWatch.Reply reply) {

@@ -44,6 +44,7 @@ final class NodeEntities implements ProcessOwner {
     private volatile ShardedEntities.Turns turns = new ShardedEntities.Turns() {};
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
+    private final ProcessStarts starts = new ProcessStarts(live);
     private final ConcurrentHashMap<String, EntityMetrics> metrics = new ConcurrentHashMap<>();
     private final RunningCode running;
     private final ConcurrentHashMap<String, Set<String>> shards = new ConcurrentHashMap<>();
@@ -123,6 +124,10 @@ final class NodeEntities implements ProcessOwner {
 
     LiveEntities live() {
         return live;
+    }
+
+    ProcessStarts starts() {
+        return starts;
     }
 
     EntityMetrics metrics(String type) {

@@ -119,7 +119,7 @@ public final class ShardedEntities implements EntityClient {
                 entity.type().name(),
                 EntityActor.props(ProcessEntity.ownedBy(entity, node), node),
                 ClusterShardingSettings.create(system).withPassivationStrategy(passivation),
-                new EntityMessages(settings.shards()),
+                new EntityMessages(settings.shards(), node.starts()::onDelivery),
                 new DrainingAllocationStrategy(
                         sharding.defaultShardAllocationStrategy(ClusterShardingSettings.create(system)),
                         LeavingNodes.of(system)),
@@ -195,10 +195,20 @@ public final class ShardedEntities implements EntityClient {
      * known revision if the time limit is reached, the entity moves, or there is no reply. Loads the entity and keeps it in memory.
      */
     public CompletableFuture<Long> awaitHead(EntityType<?, ?> type, String id, long beyond, Duration atMost) {
+        return await(type, id, beyond, atMost, false);
+    }
+
+    /** Like {@link #awaitHead} for the entity of a command. For {@code Run}, it ignores the events before the end of the process. */
+    public CompletableFuture<Long> awaitChange(EntityCommand about, long beyond, Duration atMost) {
+        return await(about.type(), about.id(), beyond, atMost, about.type().isRun(about.method()));
+    }
+
+    private CompletableFuture<Long> await(
+            EntityType<?, ?> type, String id, long beyond, Duration atMost, boolean awaitsEnd) {
         var answer = new CompletableFuture<Long>();
         var region = regions.get(type.name());
         if (region == null) return CompletableFuture.failedFuture(new NotServing("this node does not run " + type));
-        var watch = new HeadWatch(type.name(), id, beyond, System.currentTimeMillis() + atMost.toMillis());
+        var watch = new HeadWatch(type.name(), id, beyond, System.currentTimeMillis() + atMost.toMillis(), awaitsEnd);
         Patterns.ask(region, watch, atMost.toMillis() + 1)
                 .onComplete(
                         result -> answer.complete(

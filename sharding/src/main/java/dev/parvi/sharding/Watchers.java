@@ -18,16 +18,16 @@ final class Watchers {
 
     void add(ActorRef from, HeadWatch watch, long nowMillis) {
         if (waiting == null) waiting = new ArrayList<>(2);
-        waiting.removeIf(each -> each.deadlineMillis < nowMillis);
+        waiting.removeIf(each -> each.watch.deadlineMillis() < nowMillis);
         if (waiting.size() >= WAITING_MAX) waiting.remove(0);
-        waiting.add(new Waiting(from, watch.beyond(), watch.deadlineMillis()));
+        waiting.add(new Waiting(from, watch));
     }
 
     /** Removes the requests that this revision satisfies, and passes their senders to the consumer. */
-    void onStored(long revision, Consumer<ActorRef> onDue) {
+    void onStored(long revision, boolean hasEnded, Consumer<ActorRef> onDue) {
         if (waiting == null) return;
         waiting.removeIf(each -> {
-            if (each.beyond >= revision) return false;
+            if (!each.watch.isDue(revision, hasEnded)) return false;
             onDue.accept(each.from);
             return true;
         });
@@ -39,5 +39,5 @@ final class Watchers {
         waiting = null;
     }
 
-    private record Waiting(ActorRef from, long beyond, long deadlineMillis) {}
+    private record Waiting(ActorRef from, HeadWatch watch) {}
 }

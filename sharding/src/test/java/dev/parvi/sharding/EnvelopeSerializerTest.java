@@ -101,7 +101,7 @@ class EnvelopeSerializerTest {
 
     @Test
     void a_watch_and_its_answer_arrive_as_they_were_sent() throws NotSerializableException {
-        var watch = new HeadWatch("ledger", "ä/1", 7, 1_700_000_000_000L);
+        var watch = new HeadWatch("ledger", "ä/1", 7, 1_700_000_000_000L, true);
         var reply = new HeadWatch.Reply("ledger", "ä/1", 8);
         assertThat(serializer()
                         .fromBinary(serializer().toBinary(watch), serializer().manifest(watch)))

@@ -119,6 +119,9 @@ public interface WorkerHost {
             return Activity.within(event.event().getTrace());
         }
 
+        /** Reports an event of a process that needs no delivery. {@link #onHandled} follows. */
+        default void onPassed(Logs.Entry event) {}
+
         default void onHandled() {}
 
         /** Reports that a delivery has ended because its step waits. */

@@ -35,6 +35,8 @@ public final class Sequencer<P> {
 
     static final NotServing BEHIND = new NotServing("the store has events that this copy of the entity lacks");
 
+    private static final NotServing UNREAD = new NotServing("the entity must be read first");
+
     private final Owner<P> owner;
     private final CommandPipeline<?, ?> pipeline;
     private final ArrayDeque<Waiting<P>> waiting = new ArrayDeque<>(2);
@@ -53,6 +55,7 @@ public final class Sequencer<P> {
     /** The revision that an append of a removed owner may still follow, or -1. */
     private long unfenced = -1;
 
+    private boolean isPresumedNew;
     private @Nullable HeadCheck<P> headCheck;
 
     public Sequencer(Owner<P> owner, CommandPipeline<?, ?> pipeline) {
@@ -63,7 +66,8 @@ public final class Sequencer<P> {
     /** Takes a command or query. The owner gets exactly one answer or refusal for it, unless it is abandoned. */
     public void submit(P pending) {
         var command = owner.command(pending);
-        if (OwnEvents.isCommand(command)
+        if (isUnconfirmed() && pipeline.revision() == 0) start(pending);
+        else if (OwnEvents.isCommand(command)
                 && command.expectedRevision() > pipeline.version().shownRevision()) {
             // This revision was read from the store, and an idle entity gets no command whose append would be fenced.
             owner.refuse(pending, BEHIND);
@@ -93,14 +97,28 @@ public final class Sequencer<P> {
         unfenced = pipeline.revision();
     }
 
+    /**
+     * Records that the recovery has read nothing. The first command must start a process, or the owner fails. The fence of that append then tests
+     * the presumption, and no answer or turn precedes it.
+     */
+    public void presumeNew() {
+        isPresumedNew = true;
+    }
+
+    /** Returns whether the entity is presumed to be new, and may have any state. */
+    public boolean isUnconfirmed() {
+        return isPresumedNew && stored == 0;
+    }
+
     /** Returns whether the store may get events that this copy does not know of. */
     public boolean mayFallBehind() {
         return unfenced == pipeline.revision();
     }
 
-    /** Fails the owner soon if the store has events that it lacks. */
+    /** Fails the owner soon if it may lack events, and no append of its own would find that out. */
     public void checkHead() {
-        headCheck().read();
+        if (isUnconfirmed() && pipeline.revision() == 0) owner.fail(UNREAD);
+        else if (mayFallBehind()) headCheck().read();
     }
 
     /** Returns whether all decisions are stored and answered. */
@@ -123,6 +141,18 @@ public final class Sequencer<P> {
         while (!waiting.isEmpty()) {
             var pending = waiting.removeFirst().pending;
             if (pending != null) onAbandoned.accept(pending);
+        }
+    }
+
+    private void start(P pending) {
+        var before = pipeline.version();
+        if (NewProcesses.isStart(owner.command(pending))
+                && owner.decide(pending) instanceof CommandPipeline.Decision.Append append) {
+            answer(pending, append.outcome(), append.events().size());
+            append(append.events(), List.of(), before);
+        } else {
+            owner.refuse(pending, UNREAD);
+            owner.fail(UNREAD);
         }
     }
 

@@ -234,7 +234,20 @@ final class CallJournal {
         return state.getJournaled() ? guard.guarded(() -> write(write)) : 0;
     }
 
+    /** Begins to store the changes so far. The commands that follow wait for that, so the function sleeps once for both. */
+    void beginStore() {
+        guard.requireRunning();
+        guard.guarded(() -> {
+            effects.beginWrite(withChanges(ProcessWrite.newBuilder()));
+            return true;
+        });
+    }
+
     long write(ProcessWrite.Builder write) {
+        return effects.write(withChanges(write));
+    }
+
+    private ProcessWrite.Builder withChanges(ProcessWrite.Builder write) {
         if (start.isForced() && write.getNextCase() != ProcessWrite.NextCase.NEXT_NOT_SET) calls.excuse(call -> true);
         write.getRecordBuilder()
                 .mergeFrom(unstored.build())
@@ -248,7 +261,7 @@ final class CallJournal {
             write.getRecordBuilder().setCustomStatus(status);
             storedStatus = status;
         }
-        return effects.write(write);
+        return write;
     }
 
     void setStatus(ByteString custom) {

@@ -28,11 +28,16 @@ import java.util.concurrent.CompletableFuture;
 
 /** Writes the journal through the entity of the process, sends its commands, and runs its steps. Not thread-safe. */
 class JournalEffects implements TurnEffects {
+    private static final long LOST = -1;
+
     private final TurnRunner.Start start;
     private final TurnHost host;
     private final Activity activity;
     private final boolean isRehearsal;
     private int records;
+
+    /** The last write, which a command may follow without a wait of the function. It has the place of its last event, or {@link #LOST}. */
+    private CompletableFuture<Long> stored = CompletableFuture.completedFuture(0L);
 
     JournalEffects(TurnRunner.Start start, Activity activity, boolean isRehearsal) {
         this.start = start;
@@ -48,11 +53,17 @@ class JournalEffects implements TurnEffects {
         return this;
     }
 
-    /** Divides a large record. Its calls stay in their order, so a command is never stored before an answer from which it follows. */
     @Override
     public long write(ProcessWrite.Builder write) {
+        if (isRehearsal || isKnownHold(write.getRecord())) return 0;
+        beginWrite(write);
+        return awaitWrite();
+    }
+
+    /** Divides a large record. Its calls stay in their order, so a command is never stored before an answer from which it follows. */
+    @Override
+    public void beginWrite(ProcessWrite.Builder write) {
         var whole = write.getRecord();
-        if (isRehearsal || isKnownHold(whole)) return 0;
         var record = whole.toBuilder()
                 .clearCalls()
                 .clearVisits()
@@ -82,7 +93,7 @@ class JournalEffects implements TurnEffects {
         if (whole.hasFailure()) record.setFailure(whole.getFailure());
         if (whole.hasHold()) record.setHold(whole.getHold());
         if (whole.hasAttempt()) record.setAttempt(whole.getAttempt());
-        return store(write.setRecord(record.addAllIds(whole.getIdsList())));
+        store(write.setRecord(record.addAllIds(whole.getIdsList())));
     }
 
     /** The retries of a held process store nothing while they get no further. */
@@ -96,22 +107,37 @@ class JournalEffects implements TurnEffects {
     }
 
     /** A write whose answer was lost is rejected like the write of a second runner. The worker then continues from the stored state. */
-    private long store(ProcessWrite.Builder write) {
+    private void store(ProcessWrite.Builder write) {
+        awaitWrite();
+        if (host.isEnding()) throw new Stop(Stop.Kind.LOST, null);
         var turn = start.state().getTurn();
         var cause = new ProcessKeys(start.entity(), start.state()).ofCauses() + "/"
                 + (write.hasEnd() ? write.getEnd().getStatus() : turn + "." + records);
         var command = start.own(
                         ".Record", write.setTurn(turn).setRecords(records++).build())
                 .withCauseKey(cause);
+        stored = send(command, ProcessCall.getDefaultInstance())
+                .thenApply(outcome -> outcome instanceof CommandOutcome.Completed done
+                        ? new ShownRevision(done.revision()).place()
+                        : LOST);
+    }
+
+    @Override
+    public long awaitWrite() {
         try {
-            if (!host.isEnding()
-                    && host.await(send(command, ProcessCall.getDefaultInstance()))
-                            instanceof CommandOutcome.Completed stored)
-                return new ShownRevision(stored.revision()).place();
+            long place = stored.isDone() ? Failures.await(stored) : host.await(stored);
+            if (place != LOST) return place;
         } catch (RuntimeException failure) {
             throw new Stop(Stop.Kind.LOST, failure);
         }
         throw new Stop(Stop.Kind.LOST, null);
+    }
+
+    @Override
+    public CompletableFuture<Void> written() {
+        return stored.thenAccept(place -> {
+            if (place == LOST) throw new IllegalStateException("the record of the command is not stored");
+        });
     }
 
     @Override

@@ -9,7 +9,6 @@ import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
-import dev.parvi.entity.util.Futures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.JournalWrites;
@@ -17,7 +16,6 @@ import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
 import dev.parvi.protobuf.ProcessJoined;
-import dev.parvi.protobuf.ProcessRecord;
 import dev.parvi.protobuf.ProcessTask;
 import dev.parvi.protobuf.ProcessWait;
 import java.util.ArrayList;
@@ -223,7 +221,7 @@ final class ProcessCommands {
             asked.call = journal.update(journal.numbered(asked.call.toBuilder())
                     .setChosenKey(chosenKey(asked.command))
                     .setAwaitsEnd(asked.awaitsEnd));
-        if (!unsent.isEmpty()) journal.store(ProcessRecord.newBuilder());
+        if (!unsent.isEmpty()) journal.beginStore();
     }
 
     /** Sends the calls for one entity in their order, and records the outcomes. Returns why a call has none, or null. */
@@ -232,12 +230,13 @@ final class ProcessCommands {
         var sent = new ArrayList<CompletableFuture<CommandOutcome>>();
         for (var asked : open) {
             var before = last.get(asked.command.entity());
-            var answer = (before == null ? Futures.done() : before)
+            var answer = (before == null ? scope.effects().written() : before)
                     .thenCompose(done -> scope.effects().send(asked.command, asked.call));
             last.put(asked.command.entity(), answer);
             sent.add(answer);
         }
         awaitAll(sent);
+        guard.uncatchable(scope.effects()::awaitWrite);
         Throwable first = null;
         for (var n = 0; n < open.size(); n++)
             try {

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import com.google.protobuf.Timestamp;
 import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
@@ -76,6 +77,38 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     @Override
     public String name() {
         return process.name();
+    }
+
+    /** Returns how many of the next events of a process need no delivery, because {@link #accept} would find nothing to do. */
+    public static int countIdle(Collection<Logs.Entry> next) {
+        var count = 0;
+        var idle = 0;
+        var isTurnOpen = false;
+        for (var entry : next) {
+            var event = StoredCalls.eventIn(entry);
+            if (isTurnOpen && ProcessEvents.endsTurn(event)) {
+                idle = count;
+                isTurnOpen = false;
+            }
+            // A checkpoint may stand for removed events.
+            if (entry.event().hasCheckpoint() || hasWork(event)) break;
+            isTurnOpen |= ProcessEvents.beginsTurn(event);
+            count++;
+            if (!isTurnOpen) idle = count;
+        }
+        return idle;
+    }
+
+    /** Watching a turn does not count. */
+    private static boolean hasWork(ProcessEvent event) {
+        var ended = event.getEnded();
+        return switch (event.getEventCase()) {
+            case STARTED, CONTINUED ->
+                !ProcessEvents.beginsTurn(event) || event.getContinued().hasForgetsAt();
+            case RECORDED -> event.getRecorded().hasIntervention();
+            case ENDED -> ended.hasForgetsAt() || ended.getHasWaited() || ended.getParentsCount() > 0;
+            default -> true;
+        };
     }
 
     @Override

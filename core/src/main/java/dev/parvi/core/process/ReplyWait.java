@@ -38,7 +38,10 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
 
     /** Reports the changes of entities. */
     public interface Changes {
-        /** Completes with the revision of the command's entity when it is above this one, and at the latest after the time. */
+        /**
+         * Completes with the revision of the command's entity when it is above this one, and at the latest after the time. For {@code Run}, only
+         * the end of the process is of interest.
+         */
         CompletableFuture<Long> await(EntityCommand about, long revision, Duration atMost);
     }
 
@@ -81,7 +84,7 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
                 Math.min(started.revision(), 1),
                 ProcessInfo.newBuilder().setStatus(ProcessInfo.Status.RUNNING).build(),
                 false);
-        return until(get, running, info -> ((ProcessInfo) info.reply()).getStatus() != ProcessInfo.Status.RUNNING)
+        return until(get, run, running, info -> ((ProcessInfo) info.reply()).getStatus() != ProcessInfo.Status.RUNNING)
                 .thenApply(last -> last.map(outcome -> outcome instanceof Completed info
                         ? resultIn(info, run, started)
                         : new OutcomeUnknown(
@@ -101,6 +104,11 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
     /** Completes with the first reply from this one on that meets the condition, with a rejection, or with none at the deadline of the query. */
     public CompletableFuture<Optional<CommandOutcome>> until(
             EntityCommand query, Completed first, Predicate<Completed> condition) {
+        return until(query, query, first, condition);
+    }
+
+    private CompletableFuture<Optional<CommandOutcome>> until(
+            EntityCommand query, EntityCommand about, Completed first, Predicate<Completed> condition) {
         var last = new AtomicReference<>(first);
         var found = new AtomicReference<Optional<CommandOutcome>>(
                 condition.test(first) ? Optional.of(first) : Optional.empty());
@@ -109,7 +117,7 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
                     if (Objects.requireNonNull(found.get()).isPresent() || left.isNegative() || isEnding.getAsBoolean())
                         return CompletableFuture.completedFuture(false);
                     return changed(
-                                    query,
+                                    about,
                                     Objects.requireNonNull(last.get()).revision(),
                                     left.compareTo(ASKED_EVERY) < 0 ? left : ASKED_EVERY)
                             .thenCompose(changed -> client.ask(query))
@@ -125,8 +133,8 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
     }
 
     /** The pause keeps an entity that cannot be watched from being asked without end. */
-    private CompletableFuture<Void> changed(EntityCommand query, long revision, Duration atMost) {
-        return changes.await(query, revision, atMost)
+    private CompletableFuture<Void> changed(EntityCommand about, long revision, Duration atMost) {
+        return changes.await(about, revision, atMost)
                 .exceptionally(unwatched -> revision)
                 .thenCompose(head -> head > revision
                         ? Futures.done()

@@ -4,6 +4,7 @@ import dev.parvi.core.lists.ListPages;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessWrite;
 import java.time.Duration;
@@ -15,6 +16,21 @@ import java.util.function.Supplier;
 interface TurnEffects {
     /** Stores changes of the journal, and perhaps ends the turn. Returns the place of the last event. */
     long write(ProcessWrite.Builder write);
+
+    /** Like {@link #write}, but may return before the write is stored. Only commands may follow before {@link #awaitWrite}. */
+    default void beginWrite(ProcessWrite.Builder write) {
+        write(write);
+    }
+
+    /** Completes when the last write is stored, and fails if it is not. */
+    default CompletableFuture<Void> written() {
+        return Futures.done();
+    }
+
+    /** Ends the turn unless the last write is stored. */
+    default long awaitWrite() {
+        return 0;
+    }
 
     /**
      * Sends a command until it has an outcome.

@@ -13,7 +13,8 @@
  *
  * <ol>
  *   <li>{@code Run} reaches {@code ProcessEntity}, and {@code JournalWrites} decides the event <b>started</b>. It has the <i>name</i> of the process, a
- *       digest of id, principal and request, from which {@code ProcessKeys} derives keys and random numbers.
+ *       digest of id, principal and request, from which {@code ProcessKeys} derives keys and random numbers. The entity is not read
+ *       first: the fence of this append finds out whether the process exists ({@code NewProcesses}).
  *   <li>When the event is stored, {@code EntityActor} passes the state through {@code NodeTurns} to {@code OwnedTurns}, which starts a {@code TurnRunner} on a thread.
  *   <li>The function calls {@code withdraw} on its {@code FunctionContext}. {@code ProcessCommands} finds no such call in the {@code CallJournal}, and adds
  *       an open one. {@code JournalEffects} stores it with the command {@code .Record}, as the event <b>recorded</b>, and only then sends the command. The receiver stores one outcome
@@ -41,7 +42,7 @@
  * <p>The consumer {@code TYPE-process} is a {@code ProcessWorker}. It sets timers, passes results and cancellations between processes, and watches each
  * turn ({@code TurnWatch}). It runs a turn itself if no node does: after a crash, after a hold, or for an owner without consumers. The event that
  * begins a turn counts as handled when the turn is over, and is the origin of its commands. Removals thus keep the outcomes that an open call needs,
- * and a held process is retried and listed like any held event.
+ * and a held process is retried and listed like any held event. Most turns are over when the worker reads them, and it passes their events without a delivery.
  *
  * <h2>Changed code</h2>
  *

@@ -15,6 +15,7 @@ import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.HoldReason;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -178,6 +179,11 @@ final class Lane {
     /** Returns the next event, or null if it must be read from the history. */
     Logs.@Nullable Entry first() {
         return events.peekFirst();
+    }
+
+    /** Returns the next events, as far as they are in memory. */
+    Collection<Logs.Entry> events() {
+        return events;
     }
 
     /** Records that the feed contains this revision. */

@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -242,7 +243,9 @@ final class Lanes {
 
     private void start(Lane lane, Tick now) {
         var event = lane.first();
-        if (event == null) {
+        var idle = isOfProcess && lane.attempts() == 0 ? ProcessWorker.countIdle(lane.events()) : 0;
+        if (idle > 0) pass(lane, idle, now);
+        else if (event == null) {
             var history = host.store().read(lane.entity(), lane.next(), lane.last(), HISTORY_PAGE);
             lane.enter(new Lane.Reading(lane.last(), host.watch(history)));
         } else {
@@ -256,12 +259,26 @@ final class Lanes {
         host.wake();
     }
 
+    /** Most events of processes need no thread and no question to their owner, because their turn is over when the feed has them. */
+    private void pass(Lane lane, int events, Tick now) {
+        for (var n = 0; n < events; n++) {
+            var event = Objects.requireNonNull(lane.first());
+            onDelivery.accept(event);
+            host.observer().onPassed(event);
+            onHandled(lane);
+        }
+        end(lane, null, now);
+    }
+
     private long advance(Lane lane, Tick now) {
         if (lane.state() instanceof Lane.Delivering running) {
             var delivery = running.delivery();
             var next = delivery.advance(now);
             if (!delivery.isOver()) return next;
-            if (delivery.failure() == null) onHandled(lane, delivery);
+            if (delivery.failure() == null) {
+                onTimers.accept(delivery.timers());
+                onHandled(lane);
+            }
             delivery.activity().run(() -> end(lane, delivery.failure(), now));
             delivery.activity().end(delivery.failure());
         } else if (lane.state() instanceof Lane.Reading reading
@@ -274,10 +291,9 @@ final class Lanes {
         return Tick.NEVER;
     }
 
-    private void onHandled(Lane lane, Delivery delivery) {
+    private void onHandled(Lane lane) {
         host.observer().onHandled();
         if (lane.next() <= ahead.lastOf(lane.entity())) host.observer().onHandledEarly();
-        onTimers.accept(delivery.timers());
         lane.onHandled();
     }
 

@@ -23,7 +23,12 @@ import java.util.WeakHashMap;
  * values. The stored form is an {@link EventSchema} whose types have numbers in place of their names.
  */
 public final class StoredShape {
-    private static final Map<Descriptor, EventSchema> SCHEMAS = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final int KNOWN_MAX = 100;
+    private static final Map<Descriptor, Known> KNOWN = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** The schema of a type with the results for its latest shapes. Most messages of a type have one of a few. */
+    private record Known(
+            EventSchema schema, Map<List<Set<Numbered>>, ByteString> shapes, Map<ByteString, String> faults) {}
 
     /** A field of a message, or a value of an enum. */
     private record Numbered(String type, int number) {}
@@ -37,14 +42,19 @@ public final class StoredShape {
     public static ByteString of(Message message) {
         var shape = new StoredShape();
         shape.collect(message);
-        return shape.used.isEmpty() ? ByteString.EMPTY : shape.select(schemaOf(message.getDescriptorForType()));
+        if (shape.used.isEmpty()) return ByteString.EMPTY;
+        var known = knownOf(message.getDescriptorForType());
+        return known.shapes.computeIfAbsent(List.of(shape.used, shape.defaulted), any -> shape.select(known.schema));
     }
 
     /** Returns a clause that names the first field that this release would misread, by the rules for events, or "" if there is none. */
     public static String faultOf(ByteString shape, Descriptor now) {
-        if (shape.isEmpty()) return "";
+        return shape.isEmpty() ? "" : knownOf(now).faults.computeIfAbsent(shape, any -> compare(shape, now));
+    }
+
+    private static String compare(ByteString shape, Descriptor now) {
         try {
-            var changes = SchemaComparison.ofMessage(EventSchema.parseFrom(shape), schemaOf(now));
+            var changes = SchemaComparison.ofMessage(EventSchema.parseFrom(shape), knownOf(now).schema);
             return changes.isEmpty() ? "" : changes.get(0).what().replaceAll(" #\\d+", "");
         } catch (InvalidProtocolBufferException damaged) {
             return "the stored description of " + now.getFullName() + " is damaged";
@@ -76,8 +86,13 @@ public final class StoredShape {
         return content instanceof List<?> list ? list : List.of(content);
     }
 
-    private static EventSchema schemaOf(Descriptor message) {
-        return SCHEMAS.computeIfAbsent(message, any -> EventSchemas.of("", message));
+    private static Known knownOf(Descriptor message) {
+        return KNOWN.computeIfAbsent(
+                message,
+                any -> new Known(
+                        EventSchemas.of("", message),
+                        Collections.synchronizedMap(BoundedMaps.lastUsed(KNOWN_MAX)),
+                        Collections.synchronizedMap(BoundedMaps.lastUsed(KNOWN_MAX))));
     }
 
     private void collect(Message message) {

@@ -219,9 +219,7 @@ public final class EntityCalls {
                     startedNanos + head.preferredWait().orElse(head.timeout()).toNanos();
             var until = command.withDeadline(Instant.now().plusNanos(endNanos - System.nanoTime()));
             var waits = new ReplyWait(
-                    query -> retries.ask(sender, query, endNanos, () -> {}),
-                    (about, revision, atMost) -> history.awaitHead(about.type(), about.id(), revision, atMost),
-                    retries::isEnding);
+                    query -> retries.ask(sender, query, endNanos, () -> {}), history::awaitChange, retries::isEnding);
             var ended = command.method().isQuery()
                     ? waits.until(until, first, reply -> !head.isAtRevision(reply.revision()))
                             .thenApply(changed -> changed.or(() -> Optional.of(first)))

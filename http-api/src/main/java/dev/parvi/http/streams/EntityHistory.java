@@ -34,6 +34,11 @@ public interface EntityHistory {
      */
     CompletableFuture<Long> awaitHead(EntityType<?, ?> type, String id, long beyond, Duration atMost);
 
+    /** Like {@link #awaitHead} for the entity of a command. For {@code Run}, it may ignore the events before the end of the process. */
+    default CompletableFuture<Long> awaitChange(EntityCommand about, long beyond, Duration atMost) {
+        return awaitHead(about.type(), about.id(), beyond, atMost);
+    }
+
     /**
      * Returns events of all entities of a type: each at least once, and those of one entity in order.
      *

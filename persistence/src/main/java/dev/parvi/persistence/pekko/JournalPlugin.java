@@ -1,5 +1,6 @@
 package dev.parvi.persistence.pekko;
 
+import dev.parvi.core.outcomes.NewProcesses;
 import dev.parvi.core.store.OutgoingEvent;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
@@ -14,6 +15,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Record;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.protobuf.EventRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +72,22 @@ class JournalPlugin extends AsyncWriteJournal {
     @Override
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
         if (message instanceof JournalProtocol.WriteMessages request) write(request);
+        else if (message instanceof JournalProtocol.ReplayMessages replay
+                && replay.toSequenceNr() == NewProcesses.UNREAD) presumeNew(replay.persistentActor());
         else super.aroundReceive(receive, message);
+    }
+
+    /** The entity's first append is fenced if it has events. It must still wait until no removed node can answer for it. */
+    private void presumeNew(ActorRef entity) {
+        var journal = self();
+        var unused = extension
+                .ownership()
+                .awaitTakeOver()
+                .whenComplete((permitted, failure) -> entity.tell(
+                        failure == null
+                                ? new JournalProtocol.RecoverySuccess(0)
+                                : new JournalProtocol.ReplayMessagesFailure(Failures.cause(failure)),
+                        journal));
     }
 
     @Override
@@ -162,7 +179,7 @@ class JournalPlugin extends AsyncWriteJournal {
                     return null;
                 },
                 fenced -> {
-                    StoreMetrics.onFenced(nanos);
+                    if (!StoredEvents.startsProcess(part.toAppend())) StoreMetrics.onFenced(nanos);
                     return null;
                 });
     }
@@ -311,7 +328,7 @@ class JournalPlugin extends AsyncWriteJournal {
             var last = events.get(events.size() - 1);
             if (last.payload() instanceof OutgoingEvent outgoing)
                 for (var companion : outgoing.companions())
-                    companions.add(StoredEvents.toAppend(companion, last.writerUuid(), List.of()));
+                    companions.add(StoredEvents.toAppend(companion, writerOf(last), List.of()));
             if (first == null) {
                 first = events.get(0);
                 sizeBytes = toAppend().sizeBytes();
@@ -335,13 +352,20 @@ class JournalPlugin extends AsyncWriteJournal {
 
         Append toAppend() {
             var event = firstEvent();
-            return new Append(event.persistenceId(), event.sequenceNr() - 1, event.writerUuid(), records, companions);
+            return new Append(event.persistenceId(), event.sequenceNr() - 1, writerOf(event), records, companions);
         }
 
         /** Returns the exception for an append that was fenced, if it was. */
         Optional<Throwable> lostFence(AppendResult result) {
             return result.fold(
                     appended -> Optional.empty(), fenced -> Optional.of(new NotServing(fenced.describe(toAppend()))));
+        }
+
+        /** Each row has the writer, which only has to differ among the copies of one entity. The last group of a random UUID has 48 bits. */
+        private static String writerOf(PersistentRepr event) {
+            var uuid = event.writerUuid();
+            var isOwn = event.payload() instanceof EventRecord || event.payload() instanceof OutgoingEvent;
+            return isOwn ? uuid.substring(uuid.lastIndexOf('-') + 1) : uuid;
         }
 
         private PersistentRepr firstEvent() {

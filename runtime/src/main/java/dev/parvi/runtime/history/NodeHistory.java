@@ -108,6 +108,11 @@ public final class NodeHistory implements EntityHistory {
     }
 
     @Override
+    public CompletableFuture<Long> awaitChange(EntityCommand about, long beyond, Duration atMost) {
+        return entities.awaitChange(about, beyond, atMost);
+    }
+
+    @Override
     public CompletableFuture<Available> available(EntityCommand query, long minRevision, EntityClient owner) {
         return queries.ask(query, minRevision, owner);
     }

@@ -276,7 +276,12 @@ final class Checks {
     }
 
     void onHandled(Delivered event, DeliveryContext context, boolean mayDiffer) {
-        if (ProcessEvents.beginsTurn(StoredCalls.eventIn(context.stored()))
+        onHandled(event, context.stored());
+        timers.onHandled(event, context, mayDiffer);
+    }
+
+    void onHandled(Delivered event, Logs.Entry entry) {
+        if (ProcessEvents.beginsTurn(StoredCalls.eventIn(entry))
                 && ProcessWorker.isNameOf(event.consumer(), Disk.typeOf(event.entity()))
                 && disk.history(event.entity()).stream()
                         .skip(event.revision())
@@ -284,7 +289,6 @@ final class Checks {
                         .noneMatch(ProcessEvents::endsTurn))
             loop.fail(event + " was handled before the end of its turn");
         handled.putIfAbsent(event, loop.now());
-        timers.onHandled(event, context, mayDiffer);
     }
 
     void onResolved(Delivered event, Positions.Resolution resolution) {

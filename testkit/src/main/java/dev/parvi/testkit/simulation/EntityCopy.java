@@ -29,7 +29,9 @@ final class EntityCopy extends MemoryEntity {
 
     static EntityCopy recover(SimulatedNode node, Cluster cluster, EntityCommand first) {
         var copy = new EntityCopy(node, cluster, first);
-        copy.recover(node.ownership().awaitTakeOver());
+        var permitted = node.ownership().awaitTakeOver();
+        if (node.newProcesses().presumes(first, cluster.loop().now())) copy.presumeNew(permitted);
+        else copy.recover(permitted);
         return copy;
     }
 
@@ -60,6 +62,8 @@ final class EntityCopy extends MemoryEntity {
     @Override
     void onStopped(Throwable cause) {
         cluster.loop().trace(() -> node + " stops " + entity() + ": " + cause);
+        if (isUnconfirmed())
+            node.newProcesses().onWrong(Disk.typeOf(entity()), cluster.loop().now());
         node.onStopped(this);
     }
 

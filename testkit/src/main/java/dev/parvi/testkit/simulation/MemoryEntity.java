@@ -81,13 +81,26 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
         });
     }
 
+    /** Begins without a read, in place of {@link #recover}. */
+    final void presumeNew(CompletableFuture<Void> permitted) {
+        sequencer.presumeNew();
+        when(permitted, (done, failure) -> {
+            if (failure != null) fail(failure);
+            else onRead(List.of());
+        });
+    }
+
+    final boolean isUnconfirmed() {
+        return sequencer.isUnconfirmed();
+    }
+
     private void onRead(List<Logs.Entry> history) {
         for (var entry : history) pipeline.replay(entry.event(), entry.revision());
         onRecovered();
         var waiting = Objects.requireNonNull(early);
         early = null;
         stored = pipeline.revision();
-        acknowledged = pipeline.version();
+        acknowledged = isUnconfirmed() ? null : pipeline.version();
         onStored(stored, false);
         sequencer.onStored(stored);
         waiting.forEach(this::receive);

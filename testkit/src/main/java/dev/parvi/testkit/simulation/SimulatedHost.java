@@ -4,6 +4,7 @@ import dev.parvi.core.delivery.EntityIds;
 import dev.parvi.core.delivery.Tick;
 import dev.parvi.core.delivery.WorkerHost;
 import dev.parvi.core.limits.Limits;
+import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.process.TurnHost;
@@ -144,6 +145,14 @@ class SimulatedHost implements TurnHost, WorkerHost.Observer {
 
     @Override
     public void wake() {}
+
+    @Override
+    public void onPassed(Logs.Entry entry) {
+        var event = new Delivered(ProcessWorker.nameOf(type), entry.log(), entry.revision());
+        cluster.operator().onDelivery(event);
+        cluster.checks().onDelivery(event);
+        cluster.checks().onHandled(event, entry);
+    }
 
     @Override
     public Observer observer() {

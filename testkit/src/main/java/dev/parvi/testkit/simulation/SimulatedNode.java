@@ -1,6 +1,7 @@
 package dev.parvi.testkit.simulation;
 
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.outcomes.NewProcesses;
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.core.ownership.Quorums;
 import dev.parvi.core.positions.DeliveryStore;
@@ -29,6 +30,7 @@ final class SimulatedNode implements ProcessOwner {
     private final DeliveryStore store;
     private final DeliveryStore entityStore;
     private final Map<String, EntityCopy> entities = new LinkedHashMap<>();
+    private final NewProcesses newProcesses = new NewProcesses();
     private final Map<String, OwnedTurns> turns = new HashMap<>();
     private final Queue<Runnable> alarms = new ArrayDeque<>();
     private @Nullable Member member;
@@ -78,6 +80,10 @@ final class SimulatedNode implements ProcessOwner {
             after(0, () -> alarms.remove().run());
         });
         return () -> isCancelled.set(true);
+    }
+
+    NewProcesses newProcesses() {
+        return newProcesses;
     }
 
     void receive(Pending pending) {

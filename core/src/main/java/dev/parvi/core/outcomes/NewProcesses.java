@@ -1,0 +1,38 @@
+package dev.parvi.core.outcomes;
+
+import dev.parvi.entity.EntityCommand;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Decides for one node which entities are {@linkplain Sequencer#presumeNew presumed to be new}, and so are not read. Thread-safe.
+ *
+ * <p>A wrong presumption costs a fenced append and a retry. After it, all processes of the type are read for a while. That lets the retry succeed, and
+ * keeps a client that repeats many old requests from slowing down the writes of others.
+ */
+public final class NewProcesses {
+    /** The end of a recovery that reads nothing. No entity has this revision. */
+    public static final long UNREAD = -1;
+
+    private static final Duration READ_FOR = Duration.ofSeconds(30);
+
+    private final Map<String, Long> wrongAtByType = new ConcurrentHashMap<>();
+
+    /** @param first the command for which an entity is about to be loaded */
+    public boolean presumes(EntityCommand first, long uptimeMillis) {
+        if (!isStart(first)) return false;
+        var wrongAt = wrongAtByType.get(first.type().name());
+        return wrongAt == null || uptimeMillis - wrongAt >= READ_FOR.toMillis();
+    }
+
+    /** Records that an entity has stopped before the store had confirmed that it is new. */
+    public void onWrong(String type, long uptimeMillis) {
+        wrongAtByType.put(type, uptimeMillis);
+    }
+
+    /** The commands of consumers and processes are left out, because their outcomes must be read anyway. */
+    static boolean isStart(EntityCommand command) {
+        return command.type().isRun(command.method()) && !command.hasFinalOutcome();
+    }
+}
