@@ -77,7 +77,7 @@ class RepeatedRunScenario {
             assertThat(api.balance("ann")).isEqualTo(FUNDS - moved);
             assertThat(api.balance("bob")).isEqualTo(moved);
             assertThat(api.balance("eve")).isZero();
-            assertThat(Files.readString(cluster.process("A").log())).doesNotContain("fence lost");
+            assertThat(Files.readString(cluster.process("A").log())).doesNotContain("fence lost", "was not stored");
             assertThat(TestNode.send("GET", cluster.node("A").managementUrl() + "/metrics", "")
                             .body())
                     .doesNotContainPattern("append_duration_seconds_count\\{[^}]*fenced[^}]*} [1-9]");

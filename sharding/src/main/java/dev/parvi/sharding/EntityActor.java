@@ -435,14 +435,14 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     /** Pekko stops the actor after this. */
     @Override
     public void onPersistFailure(Throwable cause, Object event, long revision) {
-        if (!sequencer.isUnconfirmed())
+        if (!isWrongPresumption(cause))
             log.warn("{} stops, revision {} was not stored: {}", persistenceId, revision, cause.toString());
         abandon(cause);
     }
 
     @Override
     public void fail(Throwable cause) {
-        if (!sequencer.isUnconfirmed())
+        if (!isWrongPresumption(cause))
             log.warn("{} stops, because it may differ from the store: {}", persistenceId, cause.toString());
         abandon(cause);
         getContext().stop(getSelf());
@@ -450,10 +450,9 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     /** If the cause is a rejection, it concerns the first command that waits. */
     private void abandon(Throwable cause) {
-        // A wrong presumption is no failure. If the store has failed, the next attempt reports it.
         if (sequencer.isUnconfirmed()) node.starts().onWrong(type);
-        else node.onUnstored(persistenceId, cause);
-        end = sequencer.isUnconfirmed() ? End.PASSIVATED : End.FAILED;
+        if (!isWrongPresumption(cause)) node.onUnstored(persistenceId, cause);
+        end = isWrongPresumption(cause) ? End.PASSIVATED : End.FAILED;
         live.onLeaving();
         var unstored = new ArrayList<PendingCommand>();
         sequencer.abandon(unstored::add);
@@ -463,6 +462,10 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
                     cause instanceof Rejection rejection && pending == unstored.get(0)
                             ? rejection
                             : StoreFailures.toOutcome(cause));
+    }
+
+    private boolean isWrongPresumption(Throwable cause) {
+        return sequencer.isUnconfirmed() && NewProcesses.WRONG.equals(cause);
     }
 
     /** Stops the actor: a refused write also leaves the state in memory ahead of the store. */

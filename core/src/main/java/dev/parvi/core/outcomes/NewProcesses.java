@@ -1,5 +1,6 @@
 package dev.parvi.core.outcomes;
 
+import dev.parvi.entity.NotServing;
 import dev.parvi.entity.EntityCommand;
 import java.time.Duration;
 import java.util.Map;
@@ -14,6 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class NewProcesses {
     /** The end of a recovery that reads nothing. No entity has this revision. */
     public static final long UNREAD = -1;
+
+    /** Why an entity stops whose start was fenced, or whose first command is no start. */
+    public static final NotServing WRONG = new NotServing("the process may have events that this copy has not read");
 
     private static final Duration READ_FOR = Duration.ofSeconds(30);
 

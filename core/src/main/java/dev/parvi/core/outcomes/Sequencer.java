@@ -35,8 +35,6 @@ public final class Sequencer<P> {
 
     static final NotServing BEHIND = new NotServing("the store has events that this copy of the entity lacks");
 
-    private static final NotServing UNREAD = new NotServing("the entity must be read first");
-
     private final Owner<P> owner;
     private final CommandPipeline<?, ?> pipeline;
     private final ArrayDeque<Waiting<P>> waiting = new ArrayDeque<>(2);
@@ -117,7 +115,7 @@ public final class Sequencer<P> {
 
     /** Fails the owner soon if it may lack events, and no append of its own would find that out. */
     public void checkHead() {
-        if (isUnconfirmed() && pipeline.revision() == 0) owner.fail(UNREAD);
+        if (isUnconfirmed() && pipeline.revision() == 0) owner.fail(NewProcesses.WRONG);
         else if (mayFallBehind()) headCheck().read();
     }
 
@@ -151,8 +149,8 @@ public final class Sequencer<P> {
             answer(pending, append.outcome(), append.events().size());
             append(append.events(), List.of(), before);
         } else {
-            owner.refuse(pending, UNREAD);
-            owner.fail(UNREAD);
+            owner.refuse(pending, NewProcesses.WRONG);
+            owner.fail(NewProcesses.WRONG);
         }
     }
 

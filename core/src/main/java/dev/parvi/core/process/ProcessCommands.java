@@ -224,19 +224,12 @@ final class ProcessCommands {
         if (!unsent.isEmpty()) journal.beginStore();
     }
 
-    /** Sends the calls for one entity in their order, and records the outcomes. Returns why a call has none, or null. */
+    /** Sends the calls when their record is stored, and records the outcomes. Returns why a call has none, or null. */
     private @Nullable Throwable execute(List<Asked> open) {
-        var last = new HashMap<String, CompletableFuture<CommandOutcome>>();
-        var sent = new ArrayList<CompletableFuture<CommandOutcome>>();
-        for (var asked : open) {
-            var before = last.get(asked.command.entity());
-            var answer = (before == null ? scope.effects().written() : before)
-                    .thenCompose(done -> scope.effects().send(asked.command, asked.call));
-            last.put(asked.command.entity(), answer);
-            sent.add(answer);
-        }
-        awaitAll(sent);
+        var sending = scope.effects().written().thenApply(stored -> sendInOrder(open));
+        awaitEnd(sending.thenCompose(ProcessCommands::allOf));
         guard.uncatchable(scope.effects()::awaitWrite);
+        var sent = guard.uncatchable(sending::join);
         Throwable first = null;
         for (var n = 0; n < open.size(); n++)
             try {
@@ -247,11 +240,26 @@ final class ProcessCommands {
         return first;
     }
 
-    private void awaitAll(List<CompletableFuture<CommandOutcome>> sent) {
-        guard.guarded(() -> scope.start()
-                .host()
-                .await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
-                        .handle((done, failure) -> true)));
+    /** A call waits for the outcome of the previous one to its entity. */
+    private List<CompletableFuture<CommandOutcome>> sendInOrder(List<Asked> open) {
+        var last = new HashMap<String, CompletableFuture<CommandOutcome>>();
+        var sent = new ArrayList<CompletableFuture<CommandOutcome>>();
+        for (var asked : open) {
+            var before = last.get(asked.command.entity());
+            var answer = (before == null ? Futures.done() : before)
+                    .thenCompose(done -> scope.effects().send(asked.command, asked.call));
+            last.put(asked.command.entity(), answer);
+            sent.add(answer);
+        }
+        return sent;
+    }
+
+    private static CompletableFuture<Void> allOf(List<CompletableFuture<CommandOutcome>> sent) {
+        return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void awaitEnd(CompletableFuture<?> work) {
+        guard.guarded(() -> scope.start().host().await(work.handle((done, failure) -> true)));
     }
 
     private void close(Asked asked, CommandOutcome outcome) {
@@ -298,7 +306,7 @@ final class ProcessCommands {
     /** Lets the entity keep the result of a child until the function waits for it. */
     private void keep(ProcessCall result) {
         var sent = scope.effects().send(scope.start().own(".Notify", result), ProcessCall.getDefaultInstance());
-        awaitAll(List.of(sent));
+        awaitEnd(sent);
         sent.join();
     }
 
@@ -308,7 +316,7 @@ final class ProcessCommands {
                 ProcessJoined.newBuilder().setParent(scope.start().entity()).build();
         var sent = scope.effects()
                 .send(Calls.own(run.type(), run.id(), ".Join", joined), ProcessCall.getDefaultInstance());
-        awaitAll(List.of(sent));
+        awaitEnd(sent);
         if (sent.join() instanceof CommandOutcome.Completed answer) return (ProcessCall) answer.reply();
         throw removed(run);
     }
