@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -122,8 +123,8 @@ final class BillingScenario {
                 rateOf(before),
                 rateOf(after),
                 after.get(0).millis() - killedAt,
-                peakOf(before),
-                peakOf(after),
+                peakOf(before).size(),
+                peakOf(after).size(),
                 charges.size() - keys.size(),
                 latencies);
         assertThat(keys)
@@ -131,7 +132,9 @@ final class BillingScenario {
                 .allSatisfy((card, its) -> assertThat(its).hasSize(1));
         for (var calls : List.of(before, after)) {
             assertThat(calls).allMatch(call -> call.running() <= 5);
-            assertThat(peakOf(calls)).as("the most charges in a second").isLessThanOrEqualTo(20);
+            var peak = peakOf(calls).stream().map(call -> call.millis() - killedAt).toList();
+            System.out.println("The busiest second, in ms from the kill: " + peak);
+            assertThat(peak).as("the most charges in a second").hasSizeLessThanOrEqualTo(20);
         }
     }
 
@@ -141,12 +144,12 @@ final class BillingScenario {
                 / (calls.get(calls.size() - 1).millis() - calls.get(0).millis());
     }
 
-    private static long peakOf(List<ProviderServer.Call> calls) {
+    private static List<ProviderServer.Call> peakOf(List<ProviderServer.Call> calls) {
         return calls.stream()
-                .mapToLong(first -> calls.stream()
+                .map(first -> calls.stream()
                         .filter(call -> call.millis() >= first.millis() && call.millis() < first.millis() + 1_000)
-                        .count())
-                .max()
+                        .toList())
+                .max(Comparator.comparingInt(List::size))
                 .orElseThrow();
     }
 
