@@ -2,6 +2,7 @@ package dev.parvi.testkit;
 
 import static dev.parvi.testkit.errands.Jar.note;
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,6 +43,35 @@ final class LimitTest extends ErrandFixture {
         assertThat(times).hasSize(200);
         for (var n = 20; n < times.size(); n++)
             assertThat(times.get(n)).isAfter(times.get(n - 20).plusSeconds(1));
+    }
+
+    @Test
+    void requests_that_arrive_late_crowd_no_later_second() {
+        var arrivals = new ArrayList<Instant>();
+        var retry = Retry.forever().limitedBy(Limit.named("provider").perSecond(20));
+        entities.stepTakes("prompt", ofMillis(150)).stepTakes("late", ofMillis(550));
+        release(process -> {
+            var isLate = process.id().endsWith("77");
+            process.step(isLate ? "late" : "prompt", 1, retry, key -> arrivals.add(entities.now().plusMillis(isLate ? 400 : 0)));
+        });
+        IntStream.range(0, 200).forEach(n -> start("e" + n));
+        entities.advance(ofMillis(11_500));
+
+        arrivals.sort(null);
+        assertThat(arrivals).hasSize(200);
+        for (var n = 20; n < arrivals.size(); n++)
+            assertThat(arrivals.get(n)).isAfter(arrivals.get(n - 20).plusSeconds(1));
+    }
+
+    @Test
+    void long_steps_beside_quick_ones_leave_half_of_the_rate() {
+        var retry = Retry.forever().limitedBy(Limit.named("provider").perSecond(10));
+        entities.stepTakes("quick", ofMillis(10)).stepTakes("long", ofSeconds(25));
+        release(process -> process.step(process.id().equals("e0") ? "quick" : "long", 1, retry, key -> mark("begun")));
+        IntStream.range(0, 50).forEach(n -> start("e" + n));
+        entities.advance(ofSeconds(10));
+
+        assertThat(log).hasSize(50);
     }
 
     @Test

@@ -4,26 +4,18 @@ import dev.parvi.entity.util.BoundedMaps;
 import dev.parvi.protobuf.LimitDemand;
 import dev.parvi.protobuf.LimitTicket;
 import dev.parvi.protobuf.LimitView;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 
 /** Decides which attempts of one limit may begin. Times are uptimes in milliseconds. Not thread-safe. */
 final class Permits {
     static final long NEVER = Long.MAX_VALUE;
-
-    /** A start counts for this much longer than its period, because requests take different times to reach the other system. */
-    private static final int MARGIN_PERCENT = 6;
-
-    private static final long MARGIN_MILLIS_MAX = 1_000;
 
     /** Starts that are up to this late are made up for. */
     private static final long CATCH_UP_MILLIS = 100;
@@ -35,9 +27,7 @@ final class Permits {
 
     private final long self;
     private final Map<Long, Node> nodes = new LinkedHashMap<>();
-
-    /** When the attempts of the last period were known to have begun, oldest first. */
-    private final Queue<Long> starts = new ArrayDeque<>();
+    private final RecentStarts starts = new RecentStarts();
 
     /** The number of the last permit of each key. */
     private final Map<Integer, Long> served = BoundedMaps.lastUsed(KEYS_MAX);
@@ -46,7 +36,12 @@ final class Permits {
     private double nextStartAt = Double.NEGATIVE_INFINITY;
 
     private static final class Node {
-        final Set<Long> starting = new LinkedHashSet<>();
+        /** When each permit was granted whose start is not reported yet, by ticket. */
+        Map<Long, Long> starting = new LinkedHashMap<>();
+
+        /** The running attempts with a permit of this coordinator, by ticket. */
+        Map<Long, RecentStarts.Start> begun = new HashMap<>();
+
         final List<LimitTicket> ready = new ArrayList<>();
         LimitView state = LimitView.getDefaultInstance();
         int running;
@@ -61,18 +56,26 @@ final class Permits {
     /** Replaces what is known of a node. A permit that it no longer lists may have been used, so it counts as a start. */
     void onDemand(long id, LimitDemand demand, long now) {
         var node = nodes.computeIfAbsent(id, first -> new Node());
-        var before = new HashSet<>(node.starting);
-        node.starting.clear();
+        var granted = node.starting;
+        var begun = node.begun;
+        node.starting = new LinkedHashMap<>();
+        node.begun = new HashMap<>();
         node.ready.clear();
         node.running = 0;
         node.state = demand.getState();
         node.heardAt = now;
-        for (var ticket : demand.getTicketsList())
-            if (ticket.getStage() == LimitTicket.Stage.RUNNING) node.running++;
-            else if (before.remove(ticket.getId()) || ticket.getStage() == LimitTicket.Stage.GRANTED)
-                node.starting.add(ticket.getId());
+        for (var ticket : demand.getTicketsList()) {
+            var grantedAt = granted.remove(ticket.getId());
+            if (ticket.getStage() == LimitTicket.Stage.RUNNING) {
+                node.running++;
+                var start = grantedAt == null ? begun.remove(ticket.getId()) : starts.onRunning(grantedAt, now);
+                if (start != null) node.begun.put(ticket.getId(), start);
+            } else if (grantedAt != null || ticket.getStage() == LimitTicket.Stage.GRANTED)
+                node.starting.put(ticket.getId(), grantedAt == null ? now : grantedAt);
             else node.ready.add(ticket);
-        before.forEach(begun -> starts.add(now));
+        }
+        granted.keySet().forEach(gone -> starts.onGone(now));
+        begun.values().forEach(ended -> starts.onEnded(ended, now));
     }
 
     /** Frees the permits of the other nodes. */
@@ -84,9 +87,7 @@ final class Permits {
     long grant(long now) {
         var state = view(now);
         var rule = state.getRule();
-        var window =
-                rule.getPeriodMillis() + Math.min(MARGIN_MILLIS_MAX, rule.getPeriodMillis() * MARGIN_PERCENT / 100);
-        while (!starts.isEmpty() && starts.element() + window <= now) starts.remove();
+        var nextExpiry = starts.expire(rule, now);
         if (state.getPaused() || rule.getPaused()) return NEVER;
         if (state.getRetryAfterMillis() > 0) return now + state.getRetryAfterMillis();
         for (var running = state.getRunning(); rule.getAtOnce() == 0 || running < rule.getAtOnce(); running++) {
@@ -96,12 +97,12 @@ final class Permits {
                     .mapToInt(node -> node.starting.size())
                     .sum();
             if (rule.getStarts() > 0 && starts.size() + starting >= rule.getStarts())
-                return starts.isEmpty() ? NEVER : starts.element() + window;
+                return nextExpiry;
             if (nextStartAt > now) return (long) Math.ceil(nextStartAt);
             nextStartAt = Math.max(nextStartAt, (double) (now - CATCH_UP_MILLIS)) + LimitRules.intervalOf(rule);
             var ticket = next.get().getValue();
             next.get().getKey().ready.remove(ticket);
-            next.get().getKey().starting.add(ticket.getId());
+            next.get().getKey().starting.put(ticket.getId(), now);
             served.put(ticket.getKey(), ++granted);
         }
         return NEVER;
@@ -120,7 +121,7 @@ final class Permits {
 
     /** Returns the tickets of a node that have a permit, and whose start it has not reported. */
     Set<Long> grantsOf(long node) {
-        return nodes.containsKey(node) ? nodes.get(node).starting : Set.of();
+        return nodes.containsKey(node) ? nodes.get(node).starting.keySet() : Set.of();
     }
 
     /** Returns the sum of all nodes. While their releases or settings differ, the stricter numbers count. */
