@@ -37,10 +37,10 @@ public interface ListStore {
     CompletableFuture<IndexTotals> totals(long index, TotalsPlan plan);
 
     /**
-     * Spreads an index over more partitions, if the store has any and they exceed this number of entries. That takes two calls at least ten minutes
-     * apart, and each blocks. Only call it while all nodes have this method: earlier releases cannot open the store afterwards.
+     * Spreads an index over more partitions, if the store has any and they are large. Call it every few seconds: most calls do nothing, and the
+     * others block. Only call it while all nodes have this method: earlier releases cannot open the store afterwards.
      */
-    default void grow(long index, int entriesMax) {}
+    default void grow(long index) {}
 
     /**
      * A page of a list.

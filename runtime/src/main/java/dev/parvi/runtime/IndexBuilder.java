@@ -31,12 +31,6 @@ final class IndexBuilder {
     /** Only the start of a node makes a complete index incomplete again. */
     private static final Duration INTERVAL_IF_COMPLETE = Duration.ofSeconds(5);
 
-    /** Just above the time that {@link ListStore#grow} needs between its steps, because a build fills partitions quickly. */
-    private static final Duration SIZES_INTERVAL = Duration.ofMinutes(11);
-
-    /** About 12 MB. The first partitions of an index get this many at each of its widths. */
-    private static final int PARTITION_ENTRIES_MAX = 250_000;
-
     private static final String ROLE = "indexes-";
 
     private final Cluster cluster;
@@ -46,7 +40,6 @@ final class IndexBuilder {
     private final EntitySnapshots snapshots;
     private boolean isDeclared;
     private long nextReadNanos = System.nanoTime();
-    private long nextSizesNanos = System.nanoTime();
 
     private IndexBuilder(
             Cluster cluster,
@@ -95,21 +88,20 @@ final class IndexBuilder {
             nextReadNanos = System.nanoTime() + INTERVAL_IF_COMPLETE.toNanos();
         BooleanSupplier afterPage = () -> {
             onProgress.run();
-            growIfDue(onProgress);
+            grow(onProgress);
             return isChosen();
         };
         for (var entity : entities)
             if (state.needsBuild(entity)) new IndexBuild(store, lists, entity, snapshots, afterPage).run();
-        growIfDue(onProgress);
+        grow(onProgress);
     }
 
-    private void growIfDue(Runnable onProgress) {
-        if (System.nanoTime() - nextSizesNanos < 0) return;
+    private void grow(Runnable onProgress) {
         for (var entity : entities)
             for (var index : entity.type().indexes()) {
                 if (!isChosen() || !MemberRoles.allHave(cluster.system(), MemberRoles.WIDE_INDEXES)) return;
                 try {
-                    lists.grow(index.number(entity.type().name()), PARTITION_ENTRIES_MAX);
+                    lists.grow(index.number(entity.type().name()));
                 } catch (RuntimeException failure) {
                     LOG.warn(
                             "the index ({}) of {} cannot get more partitions now: {}",
@@ -119,7 +111,6 @@ final class IndexBuilder {
                 }
                 onProgress.run();
             }
-        nextSizesNanos = System.nanoTime() + SIZES_INTERVAL.toNanos();
     }
 
     /** Two nodes may be chosen during a partition, which does no harm. */

@@ -35,9 +35,11 @@ record CassandraSettings(
         int readers,
         int breakerFailures,
         Duration breakerPause,
-        int liveEntitiesMax) {
+        int liveEntitiesMax,
+        ListSlices.Growth indexGrowth) {
     private static final String PATH = "parvi.persistence.cassandra";
     private static final String LIVE_ENTITIES = "parvi.sharding.live-entities-max";
+    private static final String TEST_GROWTH = "parvi-test.index-growth";
 
     /** For programs without the sharding module. */
     private static final int LIVE_ENTITIES_USUAL = 100_000;
@@ -85,7 +87,12 @@ record CassandraSettings(
                 read(config, "readers", Config::getInt),
                 read(config, "breaker.failures", Config::getInt),
                 read(config, "breaker.pause", Config::getDuration),
-                liveEntitiesMax(config));
+                liveEntitiesMax(config),
+                config.hasPath(TEST_GROWTH)
+                        ? new ListSlices.Growth(
+                                config.getInt(TEST_GROWTH + ".entries-max"),
+                                config.getDuration(TEST_GROWTH + ".interval"))
+                        : ListSlices.Growth.USUAL);
     }
 
     private static int liveEntitiesMax(Config config) {

@@ -15,11 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prepares the statements for entries in indexes. All of them use a quorum and can be repeated. */
 final class ListCql {
     /** The number of partitions with which an index {@linkplain ListSlices begins}. Stored data depends on it. */
     static final int SLICES = 16;
+
+    private static final String WIDTH = "index-width ";
 
     private final CassandraSettings.Scope scope;
     private final PreparedStatement add;
@@ -33,6 +36,8 @@ final class ListCql {
     private final PreparedStatement emptyVersion;
     private final PreparedStatement findVersions;
     private final PreparedStatement findVersionsIn;
+    private final PreparedStatement findWidth;
+    private final PreparedStatement setWidth;
 
     ListCql(CqlSession session, String keyspace, CassandraSettings.Scope scope) {
         this.scope = scope;
@@ -57,6 +62,24 @@ final class ListCql {
         var versions = "SELECT revision, writer, time, positions FROM " + version + " WHERE entity = ?";
         findVersions = session.prepare(versions + " LIMIT ?");
         findVersionsIn = session.prepare(versions + " AND revision >= ? AND revision < ?");
+        findWidth = session.prepare("SELECT value FROM " + keyspace + ".meta WHERE name = ?");
+        setWidth = session.prepare("INSERT INTO " + keyspace + ".meta(name, value) VALUES (?, ?) USING TIMESTAMP ?");
+    }
+
+    Statement<?> findWidth(long index) {
+        return quorum(findWidth.bind(WIDTH + index));
+    }
+
+    /** The timestamp grows with the numbers, so a late write never narrows an index. */
+    Statement<?> setWidth(long index, int used, int announced) {
+        return quorum(setWidth.bind(WIDTH + index, used + " " + announced, (long) used + announced));
+    }
+
+    /** Returns the used width and the announced width. */
+    static List<Integer> widthsOf(Row row) {
+        return Stream.of(String.valueOf(row.getString("value")).split(" "))
+                .map(Integer::valueOf)
+                .toList();
     }
 
     Statement<?> add(String entity, ListEntry entry, int slice, long time) {

@@ -1,8 +1,5 @@
 package dev.parvi.persistence.cassandra;
 
-import com.datastax.oss.driver.api.core.cql.Row;
-import com.google.protobuf.ByteString;
-import dev.parvi.core.lists.ListEntry;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.cassandra.Clocks.Moment;
 import java.time.Duration;
@@ -11,17 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Decides over how many partitions an index is spread. An entry is written to the hash of its entity modulo that width, and stays there when the
- * index grows. Lists therefore read all slices, and deletions go to the slice of each width so far.
+ * index grows. Lists therefore read all slices, and deletions look into the slice of each width so far.
  *
- * <p>A width is announced long before it is used, so writes and deletions can rely on a recent read. Lists rely on no clock, and read it each
- * time. It is stored in a partition of the index, so that it is restored with the entries.
+ * <p>Lists and deletions include a width from its announcement on, and entries use it only one interval later. Each node can therefore rely on a
+ * width that it has read within a tenth of the interval. The width is not stored with the entries, so it outlasts a {@code TRUNCATE} of their table.
  */
 final class ListSlices {
     private static final Logger LOG = LoggerFactory.getLogger(ListSlices.class);
@@ -29,26 +25,29 @@ final class ListSlices {
     /** Stored data depends on these numbers. */
     static final List<Integer> WIDTHS = List.of(ListCql.SLICES, 64, 256, 1024);
 
-    private static final int OF_WIDTHS = -1;
-    private static final ByteString ANNOUNCED = ByteString.copyFromUtf8("announced");
-    private static final ByteString USED = ByteString.copyFromUtf8("used");
-    private static final Duration KNOWN_FOR = Duration.ofMinutes(1);
-    private static final Duration ANNOUNCED_FOR = Duration.ofMinutes(10);
-
     private final Requests requests;
     private final ListCql cql;
     private final Clocks clocks;
+    private final Growth growth;
     private final Runnable excludeEarlierReleases;
     private final Map<Long, Width> known = new ConcurrentHashMap<>();
+    private final Map<Long, Step> lastSteps = new HashMap<>();
 
-    /** When this store has first seen the announcement of a width that is not used yet. */
-    private final Map<Long, Width> announcements = new HashMap<>();
-
-    ListSlices(Requests requests, ListCql cql, Clocks clocks, Runnable excludeEarlierReleases) {
+    ListSlices(Requests requests, ListCql cql, Clocks clocks, Growth growth, Runnable excludeEarlierReleases) {
         this.requests = requests;
         this.cql = cql;
         this.clocks = clocks;
+        this.growth = growth;
         this.excludeEarlierReleases = excludeEarlierReleases;
+    }
+
+    /**
+     * All nodes must have the same interval, so only tests change these numbers.
+     *
+     * @param entriesMax the entries that a partition gets at each width
+     */
+    record Growth(int entriesMax, Duration interval) {
+        static final Growth USUAL = new Growth(250_000, Duration.ofMinutes(10));
     }
 
     /** @param read when the read of these numbers began */
@@ -65,59 +64,52 @@ final class ListSlices {
         }
     }
 
+    /** @param announced the width whose announcement was stored before this time, or 0 */
+    private record Step(long nanos, int announced) {}
+
     CompletableFuture<Width> recent(long index) {
         var width = known.get(index);
-        return width != null && width.read.isWithin(KNOWN_FOR, clocks.now())
+        return width != null && width.read.isWithin(growth.interval.dividedBy(10), clocks.now())
                 ? CompletableFuture.completedFuture(width)
                 : read(index);
     }
 
-    CompletableFuture<Width> read(long index) {
+    private CompletableFuture<Width> read(long index) {
         var begun = clocks.now();
-        return requests.sendForAll(cql.scan(index, OF_WIDTHS)).thenApply(rows -> {
-            var width = new Width(largest(rows, USED), Math.max(largest(rows, USED), largest(rows, ANNOUNCED)), begun);
+        return requests.sendForAll(cql.findWidth(index)).thenApply(rows -> {
+            var numbers = rows.isEmpty() ? List.of(ListCql.SLICES, ListCql.SLICES) : ListCql.widthsOf(rows.get(0));
+            var width = new Width(numbers.get(0), numbers.get(1), begun);
             known.put(index, width);
             return width;
         });
     }
 
-    private static int largest(List<Row> rows, ByteString stage) {
-        return rows.stream()
-                .map(ListCql::positionOf)
-                .filter(row -> row.key().equals(stage))
-                .mapToInt(row -> Integer.parseInt(row.entity().toStringUtf8()))
-                .max()
-                .orElse(ListCql.SLICES);
-    }
-
-    /** Takes the next step of {@link dev.parvi.persistence.ListStore#grow}. */
-    synchronized void grow(long index, int entriesMax) {
+    /** Counts, announces or uses a width, at most once in an interval. After a failure or a change of the node, it announces again. */
+    synchronized void grow(long index) {
+        var last = lastSteps.get(index);
+        if (last != null && clocks.now().nanos() - last.nanos < growth.interval.toNanos()) return;
+        lastSteps.put(index, new Step(clocks.now().nanos(), 0));
         var width = Failures.await(read(index));
-        var next = WIDTHS.stream().filter(each -> each > width.used).findFirst().orElse(0);
+        int next = WIDTHS.stream().filter(each -> each > width.used).findFirst().orElse(0);
         // Only the last slices have no entries from the time of a smaller width.
-        if (next == 0 || width.announced < next && !hasMore(index, width.used - 1, entriesMax)) return;
-        excludeEarlierReleases.run();
-        var seen = announcements.get(index);
-        if (width.announced < next || seen == null || seen.announced != next) {
-            store(index, ANNOUNCED, next);
-            announcements.put(index, new Width(width.used, next, clocks.now()));
-        } else if (clocks.now().nanos() - seen.read.nanos() >= ANNOUNCED_FOR.toNanos()) {
-            store(index, USED, next);
-            LOG.info("the index {} has grown, and is now spread over {} partitions", index, next);
+        if (next == 0 || width.announced < next && !isFull(index, width.used - 1)) return;
+        if (width.announced == next && last != null && last.announced == next) {
+            Failures.await(requests.send(cql.setWidth(index, next, next)));
+            LOG.info("the index {} has grown to {} partitions", index, next);
+        } else {
+            excludeEarlierReleases.run();
+            Failures.await(requests.send(cql.setWidth(index, width.used, next)));
+            lastSteps.put(index, new Step(clocks.now().nanos(), next));
+            LOG.info("the index {} will grow to {} partitions", index, next);
         }
     }
 
     /** Counts page by page, because {@code count(*)} would exceed the server's time limit. */
-    private boolean hasMore(long index, int slice, int max) {
+    private boolean isFull(long index, int slice) {
         var page = Failures.await(requests.send(cql.scan(index, slice)));
         var count = page.remaining();
-        for (; count <= max && page.hasMorePages(); count += page.remaining())
+        for (; count <= growth.entriesMax && page.hasMorePages(); count += page.remaining())
             page = Failures.await(requests.nextPage(page));
-        return count > max;
-    }
-
-    private void store(long index, ByteString stage, int width) {
-        var time = TimeUnit.MILLISECONDS.toMicros(clocks.millis().getAsLong());
-        Failures.await(requests.send(cql.add(String.valueOf(width), new ListEntry(index, stage), OF_WIDTHS, time)));
+        return count > growth.entriesMax;
     }
 }

@@ -111,10 +111,18 @@ final class Lists implements ListStore {
                                 requests.send(cql.add(entity, entry, width.sliceOf(entity), version.time())))));
     }
 
+    /** Looks into the slices of other widths first. Otherwise the first 16 slices would get a tombstone for each deletion in the whole index. */
     private CompletableFuture<Void> remove(String entity, ListEntry entry, long time) {
         return slices.recent(entry.index())
-                .thenCompose(width -> all(width.possibleSlicesOf(entity)
-                        .map(slice -> requests.send(cql.remove(entity, entry, slice, time)))));
+                .thenCompose(width -> all(width.possibleSlicesOf(entity).map(slice -> {
+                    var deletion = cql.remove(entity, entry, slice, time);
+                    return slice == width.sliceOf(entity)
+                            ? requests.send(deletion)
+                            : requests.sendForAll(cql.find(entity, entry, slice))
+                                    .thenCompose(rows -> rows.isEmpty()
+                                            ? CompletableFuture.completedFuture(null)
+                                            : requests.send(deletion));
+                })));
     }
 
     private long timeAfter(Newest before) {
@@ -210,8 +218,8 @@ final class Lists implements ListStore {
     }
 
     @Override
-    public void grow(long index, int entriesMax) {
-        slices.grow(index, entriesMax);
+    public void grow(long index) {
+        slices.grow(index);
     }
 
     @Override
@@ -221,7 +229,7 @@ final class Lists implements ListStore {
                 plan,
                 max -> contract(new TotalsScan(requests, cql, index, plan, max)
                         .run(
-                                slices.read(index),
+                                slices.recent(index),
                                 (entity, found) -> versions.forList(entity)
                                         .thenCompose(newest -> Futures.inTurn(
                                                         found, entry -> removeIfObsolete(entity, entry, newest))
@@ -250,7 +258,7 @@ final class Lists implements ListStore {
 
     private CompletableFuture<ListPage> read(
             long index, List<ListRange> ranges, boolean isDescending, int max, PageScan scan) {
-        return contract(scan.run(slices.read(index))
+        return contract(scan.run(slices.recent(index))
                 .thenCompose(merge -> Requests.forEach(
                                 List.copyOf(merge.page().entrySet()),
                                 each -> check(ranges, each)

@@ -55,7 +55,7 @@ final class PageScan {
         return read(parts(0, ListCql.SLICES), max)
                 .thenCompose(first -> width)
                 .thenCompose(known ->
-                        read(parts(ListCql.SLICES, known.used()), Math.min(max, MARGIN + MARGIN * max / known.used())))
+                        read(parts(ListCql.SLICES, known.announced()), Math.min(max, MARGIN + MARGIN * max / known.announced())))
                 .thenCompose(rests -> read(
                         rests.stream().filter(this::reachesPage).map(Rest::part).toList(), max))
                 .thenApply(all -> merge);

@@ -42,7 +42,8 @@ final class CassandraSettingsTest {
                         2,
                         10,
                         Duration.ofMillis(500),
-                        100_000));
+                        100_000,
+                        ListSlices.Growth.USUAL));
     }
 
     @Test
@@ -85,7 +86,8 @@ final class CassandraSettingsTest {
                         11,
                         12,
                         Duration.ofMillis(13),
-                        100_000));
+                        100_000,
+                        ListSlices.Growth.USUAL));
     }
 
     @ParameterizedTest
