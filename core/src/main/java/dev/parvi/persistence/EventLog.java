@@ -43,6 +43,11 @@ public interface EventLog {
     /** Returns the revision of the entity's last event, 0 if it has none. Deleting events does not lower it. */
     CompletableFuture<Long> head(String entity);
 
+    /** Returns the head for a caller that polls it. The result may miss the appends of other processes in the last tenth of a second. */
+    default CompletableFuture<Long> recentHead(String entity) {
+        return head(entity);
+    }
+
     /**
      * Returns the head for an entity that this process serves from now on. Events up to this revision are stored permanently, even if their
      * writer got no answer.

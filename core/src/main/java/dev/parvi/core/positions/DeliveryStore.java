@@ -35,6 +35,11 @@ public interface DeliveryStore extends Logs {
     /** Returns a cursor from which the feed contains every event that is acknowledged from now on. */
     CompletableFuture<String> feedEnd();
 
+    /** Returns the head of a log for a caller that polls it. The result may miss the appends of other processes in the last tenth of a second. */
+    default CompletableFuture<Long> recentHead(String log) {
+        return head(log);
+    }
+
     /** Returns a number that grows when another server answers, which may lack events that a worker has passed since its stored position. */
     default long serverChanges() {
         return 0;

@@ -115,9 +115,9 @@ public final class PositionLog {
         return positionRevision;
     }
 
-    /** Returns whether another writer has stored something since the last call. */
+    /** Returns whether another writer has stored something since the last call. It may be missed once, and the next write is still fenced. */
     public CompletableFuture<Boolean> isOutdated() {
-        return store.head(name).thenApply(stored -> stored != head);
+        return store.recentHead(name).thenApply(stored -> stored != head);
     }
 
     /** Stores a position. Returns false, and stores nothing, if another writer has stored something. */

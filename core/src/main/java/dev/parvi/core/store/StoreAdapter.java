@@ -40,6 +40,11 @@ public record StoreAdapter(EventStore store) implements DeliveryStore {
     }
 
     @Override
+    public CompletableFuture<Long> recentHead(String log) {
+        return store.recentHead(log);
+    }
+
+    @Override
     public CompletableFuture<Long> recover(String log) {
         return store.recover(log);
     }

@@ -159,6 +159,11 @@ final class CassandraStore implements EventStore {
     }
 
     @Override
+    public CompletableFuture<Long> recentHead(String entity) {
+        return reading(() -> conditionalWrites.recentHead(entity));
+    }
+
+    @Override
     public CompletableFuture<Long> recover(String entity) {
         return writes.change(entity, () -> conditionalWrites.recover(entity).thenApply(PartitionState::head));
     }

@@ -61,6 +61,16 @@ final class ConditionalWrites {
                         : takeOver(entity, 1));
     }
 
+    /** Returns the head, which may be a moment old. The owner needs no read of the entity, because another writer must first write a fence. */
+    CompletableFuture<Long> recentHead(String entity) {
+        var checked = owns(entity) ? fences.checkRecently() : CompletableFuture.<Void>completedFuture(null);
+        return checked.thenCompose(done -> {
+                    var hold = fences.find(entity);
+                    return hold == null ? read(entity, Long.MAX_VALUE) : CompletableFuture.completedFuture(hold.tail());
+                })
+                .thenApply(PartitionState::head);
+    }
+
     /** Returns whether this store has made the last conditional write to the entity, as far as it knows. */
     boolean owns(String entity) {
         return fences.find(entity) != null;

@@ -25,7 +25,7 @@ final class Epochs {
     /** The maximum number of epochs that one increment deletes, even if fewer epochs are to be kept than before. */
     private static final long FORGOTTEN_MAX = 50;
 
-    private static final Duration REFRESH = LENGTH.dividedBy(5);
+    private static final Duration REFRESH = LENGTH.dividedBy(3);
 
     private final Requests requests;
     private final FeedCql cql;
@@ -71,6 +71,8 @@ final class Epochs {
         var first = Math.max(from.first, Math.min(from.first + FORGOTTEN_MAX, from.current + 1 - kept));
         return requests.send(cql.moveEpoch(from.current, first)).thenAccept(rows -> {
             if (Requests.isApplied(rows)) forget(from.first, first);
+            // The next epoch counts from the read that finds it, so waiting for the regular read would delay the feed.
+            var unused = read();
         });
     }
 

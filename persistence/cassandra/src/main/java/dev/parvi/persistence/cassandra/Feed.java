@@ -58,7 +58,7 @@ final class Feed {
         this.requests = requests;
         this.cql = cql;
         this.epochs = epochs;
-        this.closed = new ClosedEpochs(requests, cql);
+        this.closed = new ClosedEpochs(requests, cql, epochs);
         this.walk = walk;
         this.entityReader = entityReader;
         this.settings = settings;
@@ -138,7 +138,7 @@ final class Feed {
             page.delayMillis = delay.millisAt(seen);
             if (isAtEnd(at, seen)) return advanceEpoch(page).thenApply(moved -> page.toFeedPage(true));
             return fill(page, READS_MAX)
-                    .thenCompose(isLast -> epochs.read().thenApply(now -> {
+                    .thenCompose(isLast -> (at.walks() ? epochs.read() : closed.epochAfterReads()).thenApply(now -> {
                         // Announcements are deleted only after the first kept epoch has moved past them. What was read
                         // before that is complete.
                         if (at.epoch() < now.first())

@@ -19,6 +19,7 @@ final class FeedCql {
     private final PreparedStatement addMark;
     private final PreparedStatement findMarks;
     private final PreparedStatement findMarkedEpochs;
+    private final PreparedStatement findFirstMarks;
     private final PreparedStatement findMarksOf;
     private final PreparedStatement forgetMarks;
     private final PreparedStatement findFeedEvents;
@@ -34,8 +35,10 @@ final class FeedCql {
         findMarks = session.prepare("SELECT entity, revision, bucket FROM " + mark
                 + " WHERE epoch = ? AND slice = ? AND entity >= ? LIMIT ?");
         // With a limit below the page size, Cassandra reads the partitions at once instead of one after the other.
-        findMarkedEpochs = session.prepare("SELECT epoch, slice FROM " + mark
-                + " WHERE epoch IN ? AND slice IN ? PER PARTITION LIMIT 1 LIMIT 1000");
+        findMarkedEpochs = session.prepare(
+                "SELECT epoch FROM " + mark + " WHERE epoch IN ? AND slice IN ? PER PARTITION LIMIT 1 LIMIT 1000");
+        findFirstMarks = session.prepare("SELECT slice, entity, revision, bucket FROM " + mark
+                + " WHERE epoch = ? AND slice IN ? PER PARTITION LIMIT ? LIMIT 1000");
         findMarksOf = session.prepare("SELECT revision FROM " + mark
                 + " WHERE epoch IN ? AND slice = ? AND entity = ? PER PARTITION LIMIT 1");
         forgetMarks = session.prepare("DELETE FROM " + mark + " WHERE epoch = ? AND slice IN ?");
@@ -69,6 +72,11 @@ final class FeedCql {
     /** Finds a row for each slice of these epochs that has announcements. */
     Statement<?> findMarkedEpochs(List<Long> epochs) {
         return quorum(findMarkedEpochs.bind(epochs, SLICES));
+    }
+
+    /** Finds the first announcements of each slice of an epoch. */
+    Statement<?> findFirstMarks(long epoch, int max) {
+        return quorum(findFirstMarks.bind(epoch, SLICES, max));
     }
 
     /** Finds the first announcement of an entity in each of these epochs. */

@@ -39,6 +39,9 @@ final class Fences {
     /** The interval of periodic checks. They keep the entities of a store that does not append. */
     private static final Duration CHECK_INTERVAL = GAP_MAX.dividedBy(4);
 
+    /** The workers of a node check their positions at the same moments. */
+    static final Duration SHARED_FOR = Duration.ofMillis(100);
+
     /** If another store takes over more entities between two checks, the owner gives up all its entities. */
     private static final int NAMES_MAX = 512;
 
@@ -53,6 +56,9 @@ final class Fences {
     private final RecentEntities<Hold> holds;
 
     private Moment lastCheck;
+    private volatile @Nullable Check shared;
+
+    private record Check(Moment asked, CompletableFuture<Void> done) {}
 
     /**
      * @param timer starts the periodic checks
@@ -116,6 +122,17 @@ final class Fences {
     /** Completes when all fences that existed before this call have been read, and the entities that they name are released. */
     CompletableFuture<Void> check() {
         return check.ask();
+    }
+
+    /** Like {@link #check}, but may miss the fences of the last {@link #SHARED_FOR}. No guarantee may depend on it. */
+    CompletableFuture<Void> checkRecently() {
+        var known = shared;
+        var now = clocks.now();
+        if (known == null || !known.asked.isWithin(SHARED_FOR, now)) {
+            known = new Check(now, check());
+            shared = known;
+        }
+        return known.done;
     }
 
     /** Completes when the owner of this tail cannot acknowledge another plain append without finding the fence. */

@@ -150,6 +150,21 @@ final class ChangeFeedIT {
     }
 
     @Test
+    void a_reader_loses_its_cursor_if_announcements_are_deleted_after_its_last_page() {
+        try (var store = OneNode.open(url)) {
+            var start = get(store.feedEnd());
+            new StoreClient(store).append("a/1", 0, "w", "one");
+            OneNode.moveEpoch(keyspace(), Epochs.OPEN + 1, 100);
+            var page = get(store.feed(Slices.ALL, "", start, 100));
+
+            OneNode.moveEpoch(keyspace(), 2 * Epochs.OPEN, Epochs.OPEN + 1);
+
+            assertThat(page.events()).hasSize(1);
+            assertThat(failureOf(store.feed(Slices.ALL, "", page.next(), 100))).isInstanceOf(LostCursor.class);
+        }
+    }
+
+    @Test
     void one_reader_of_a_node_tries_to_move_the_epoch() {
         var moves = new AtomicInteger();
         var nanos = new AtomicLong();
@@ -396,7 +411,7 @@ final class ChangeFeedIT {
 
         private CqlSession session(CqlSession real) {
             return InterceptedSession.sending(real, request -> {
-                if (isSilent || (failsReadsOfMarks && contains(request, "AND entity >= ?")))
+                if (isSilent || (failsReadsOfMarks && contains(request, "entity, revision, bucket FROM")))
                     return CompletableFuture.failedFuture(new IllegalStateException("cut off"));
                 if (request instanceof BatchStatement append) return late(append, real);
                 return holdsEpochReads && contains(request, ".feed_epoch")

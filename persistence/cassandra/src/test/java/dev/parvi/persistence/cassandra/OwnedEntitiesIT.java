@@ -43,6 +43,22 @@ final class OwnedEntitiesIT {
         }
     }
 
+    @Test
+    void an_owner_that_polls_a_head_finds_the_appends_of_its_own_and_of_other_stores() {
+        try (var owner = open();
+                var other = open()) {
+            get(owner.append(appendOf("log", 0, "owner", "one")));
+            assertThat(get(owner.recentHead("log"))).isEqualTo(1);
+            get(owner.append(appendOf("log", 1, "owner", "two")));
+            assertThat(get(owner.recentHead("log"))).isEqualTo(2);
+
+            get(other.append(appendOf("log", 2, "other", "three")));
+            get(Requests.after(Fences.SHARED_FOR.toMillis()));
+
+            assertThat(get(owner.recentHead("log"))).isEqualTo(3);
+        }
+    }
+
     private int transactionsOf(EventStore store, List<String> types, int entities, long head) {
         transactions.set(0);
         for (var type : types)
