@@ -62,9 +62,9 @@ final class CassandraBench implements Callable<Integer> {
     @Option(
             names = "--commit-log",
             paramLabel = "SYNC",
-            defaultValue = "PERIODIC",
+            defaultValue = "GROUP",
             description = "When servers sync writes to disk: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-    private CommitLogSync commitLog = CommitLogSync.PERIODIC;
+    private CommitLogSync commitLog = CommitLogSync.GROUP;
 
     @Option(names = "--http-only", description = "Only compare HTTP commands to plain inserts.")
     private boolean isHttpOnly;

@@ -65,9 +65,10 @@ public final class StoreServer implements AutoCloseable {
         }
     }
 
-    /** A write must be synced before it is acknowledged, or a kill of all servers could lose it. */
+    /** A write must be synced before it is acknowledged, or a kill of all servers could lose it. A ring syncs as the manual demands. */
     private static StoreServer cassandra(int count, Path folder, Consumer<String> progress) {
-        var options = CassandraOptions.standard().withCommitLogSync(CommitLogSync.BATCH);
+        var options =
+                CassandraOptions.standard().withCommitLogSync(count == 1 ? CommitLogSync.BATCH : CommitLogSync.GROUP);
         var ring = CassandraServers.start(count, folder.resolve("cassandra"), options, progress);
         var url = ring.nodes().stream()
                 .map(node ->
