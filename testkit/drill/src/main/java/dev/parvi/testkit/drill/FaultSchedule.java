@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -58,6 +59,9 @@ record FaultSchedule(List<Episode> episodes) {
     private static List<FaultKind> shuffled(List<FaultKind> kinds, Random random) {
         var shuffled = new ArrayList<>(kinds);
         Collections.shuffle(shuffled, random);
+        // A ring slows the nodes down, so the last kinds are often not reached. Its own faults are the reason to start
+        // it.
+        shuffled.sort(Comparator.comparing(kind -> !kind.needsRing()));
         return shuffled;
     }
 

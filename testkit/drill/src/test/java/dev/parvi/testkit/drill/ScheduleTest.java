@@ -30,6 +30,13 @@ class ScheduleTest {
         assertThat(schedule(seed, seconds, nodes, ALL)).isEqualTo(schedule(seed, seconds, nodes, ALL));
     }
 
+    @Property(tries = 100)
+    void the_faults_of_a_ring_come_first(@ForAll long seed) {
+        assertThat(schedule(seed, 600, 3, ALL).episodes().subList(0, 2))
+                .extracting(Episode::kind)
+                .containsExactlyInAnyOrder(FaultKind.SERVER_LOSS, FaultKind.SERVER_FREEZE);
+    }
+
     @Test
     void different_seeds_have_different_schedules() {
         var all = new HashSet<FaultSchedule>();
