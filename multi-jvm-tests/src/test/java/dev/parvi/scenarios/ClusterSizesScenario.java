@@ -99,7 +99,8 @@ final class ClusterSizesScenario {
     }
 
     /** The statements and messages of each kind, so far or in a second. */
-    private record Rates(double seconds, Map<String, ? extends Number> statements, Map<String, ? extends Number> messages) {
+    private record Rates(
+            double seconds, Map<String, ? extends Number> statements, Map<String, ? extends Number> messages) {
         static Rates now() {
             return new Rates(System.nanoTime() / 1e9, SentStatements.byKind(), SentMessages.byKind());
         }
@@ -143,7 +144,12 @@ final class ClusterSizesScenario {
             System.out.printf(
                     Locale.ROOT,
                     "COUNT %s, each of %.1f seconds: %.0f statements %s; %.0f messages %s%n",
-                    what, seconds, statements(".*"), statements, messages(".*"), messages);
+                    what,
+                    seconds,
+                    statements(".*"),
+                    statements,
+                    messages(".*"),
+                    messages);
             return this;
         }
     }

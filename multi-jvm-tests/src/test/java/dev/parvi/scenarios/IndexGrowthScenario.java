@@ -105,7 +105,9 @@ final class IndexGrowthScenario {
             try {
                 eventually()
                         .failFast(() -> !old.isAlive())
-                        .until(() -> TestNode.send("GET", "http://127.0.0.1:" + management + "/ready", "").statusCode() == 200);
+                        .until(() -> TestNode.send("GET", "http://127.0.0.1:" + management + "/ready", "")
+                                        .statusCode()
+                                == 200);
                 updateAndGrow(site, old);
             } finally {
                 old.destroyForcibly().waitFor();
@@ -119,7 +121,8 @@ final class IndexGrowthScenario {
 
     private void updateAndGrow(Site site, Process old) throws InterruptedException {
         var arguments = Stream.concat(site.options().stream(), SMALL.stream()).toList();
-        try (var node = ProcessNode.start(ProcessNode.SMALL_JVM, folder, arguments).awaitReady()) {
+        try (var node =
+                ProcessNode.start(ProcessNode.SMALL_JVM, folder, arguments).awaitReady()) {
             var fleet = new Fleet(NodeApi.of(node), "a");
             for (var n = 0; n < 3; n++) fleet.changeAndCheck();
             Thread.sleep(TWO_CHECKS.toMillis());
@@ -138,7 +141,8 @@ final class IndexGrowthScenario {
                 .until(
                         () -> {
                             clients.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
-                            for (var node : nodes) if (Files.readString(node.log()).contains(text)) return Optional.of(node);
+                            for (var node : nodes)
+                                if (Files.readString(node.log()).contains(text)) return Optional.of(node);
                             return Optional.<TestNode>empty();
                         },
                         Optional::isPresent)
@@ -176,7 +180,8 @@ final class IndexGrowthScenario {
             var place = random.nextInt(3);
             api.post(
                     "/driver/" + id + "/move",
-                    "{\"position\":{\"latitude\":10,\"longitude\":" + (10 + 50 * place) + ",\"sequence\":" + ++moves + "}}");
+                    "{\"position\":{\"latitude\":10,\"longitude\":" + (10 + 50 * place) + ",\"sequence\":" + ++moves
+                            + "}}");
             places.put(id, place);
         }
 

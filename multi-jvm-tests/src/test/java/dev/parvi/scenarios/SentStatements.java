@@ -42,7 +42,8 @@ public final class SentStatements implements RequestTracker {
         if (prepared.getVariableDefinitions().contains("entity"))
             kind += " " + String.valueOf(bound.getObject("entity")).replaceFirst("(?<=.)[^a-z-].*", "");
         var level = bound.getConsistencyLevel();
-        return kind + (prepared.getQuery().contains(" IF ") ? " LWT" : level != null && level.isSerial() ? " serial" : "");
+        return kind
+                + (prepared.getQuery().contains(" IF ") ? " LWT" : level != null && level.isSerial() ? " serial" : "");
     }
 
     @Override

@@ -52,7 +52,11 @@ final class LimitTest extends ErrandFixture {
         entities.stepTakes("prompt", ofMillis(150)).stepTakes("late", ofMillis(550));
         release(process -> {
             var isLate = process.id().endsWith("77");
-            process.step(isLate ? "late" : "prompt", 1, retry, key -> arrivals.add(entities.now().plusMillis(isLate ? 400 : 0)));
+            process.step(
+                    isLate ? "late" : "prompt",
+                    1,
+                    retry,
+                    key -> arrivals.add(entities.now().plusMillis(isLate ? 400 : 0)));
         });
         IntStream.range(0, 200).forEach(n -> start("e" + n));
         entities.advance(ofMillis(11_500));

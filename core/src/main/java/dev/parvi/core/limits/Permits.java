@@ -96,8 +96,7 @@ final class Permits {
             var starting = nodes.values().stream()
                     .mapToInt(node -> node.starting.size())
                     .sum();
-            if (rule.getStarts() > 0 && starts.size() + starting >= rule.getStarts())
-                return nextExpiry;
+            if (rule.getStarts() > 0 && starts.size() + starting >= rule.getStarts()) return nextExpiry;
             if (nextStartAt > now) return (long) Math.ceil(nextStartAt);
             nextStartAt = Math.max(nextStartAt, (double) (now - CATCH_UP_MILLIS)) + LimitRules.intervalOf(rule);
             var ticket = next.get().getValue();

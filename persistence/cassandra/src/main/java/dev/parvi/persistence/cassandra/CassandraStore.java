@@ -79,7 +79,11 @@ final class CassandraStore implements EventStore {
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings, permit);
         var versions = new ListVersions(requests, listCql, conditionalWrites, histories, settings.liveEntitiesMax());
         var slices = new ListSlices(
-                requests, listCql, clocks, settings.indexGrowth(), new CassandraSchema(session, keyspace, settings)::allowWideIndexes);
+                requests,
+                listCql,
+                clocks,
+                settings.indexGrowth(),
+                new CassandraSchema(session, keyspace, settings)::allowWideIndexes);
         this.lists = new Lists(requests, listCql, appends, versions, slices, clocks.millis(), permit);
         this.writes = new AppendQueue(lists::execute, common, settings, counters);
         this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos(), permit, new TimerSweep(timer));

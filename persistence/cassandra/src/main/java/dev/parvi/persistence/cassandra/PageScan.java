@@ -54,8 +54,9 @@ final class PageScan {
     CompletableFuture<ListMerge<Candidate>> run(CompletableFuture<ListSlices.Width> width) {
         return read(parts(0, ListCql.SLICES), max)
                 .thenCompose(first -> width)
-                .thenCompose(known ->
-                        read(parts(ListCql.SLICES, known.announced()), Math.min(max, MARGIN + MARGIN * max / known.announced())))
+                .thenCompose(known -> read(
+                        parts(ListCql.SLICES, known.announced()),
+                        Math.min(max, MARGIN + MARGIN * max / known.announced())))
                 .thenCompose(rests -> read(
                         rests.stream().filter(this::reachesPage).map(Rest::part).toList(), max))
                 .thenApply(all -> merge);

@@ -132,7 +132,8 @@ final class BillingScenario {
                 .allSatisfy((card, its) -> assertThat(its).hasSize(1));
         for (var calls : List.of(before, after)) {
             assertThat(calls).allMatch(call -> call.running() <= 5);
-            var peak = peakOf(calls).stream().map(call -> call.millis() - killedAt).toList();
+            var peak =
+                    peakOf(calls).stream().map(call -> call.millis() - killedAt).toList();
             System.out.println("The busiest second, in ms from the kill: " + peak);
             assertThat(peak).as("the most charges in a second").hasSizeLessThanOrEqualTo(20);
         }
