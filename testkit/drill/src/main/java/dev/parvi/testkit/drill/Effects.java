@@ -13,8 +13,10 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Origin;
 import dev.parvi.entity.Rejection;
 import dev.parvi.persistence.StoredEvents;
+import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.StepResult;
@@ -45,7 +47,8 @@ import java.util.regex.Pattern;
  * <p>A command that is not stored counts as rejected. If the consumer awaits it, or reports the rejection to another entity, this is found as a
  * violation. The requests are then known, so that {@link dev.parvi.testkit.history.Judge} can repeat them as well.
  *
- * <p>A deletion removes events and outcomes. What a deleted entity has caused or received is therefore not checked.
+ * <p>A deletion removes events and outcomes. What a deleted entity has caused or received is therefore not checked. Only its owner can run the function
+ * of a process, so the commands of a process are only checked for repeated keys. {@link Books} checks the effects of {@code wire}.
  */
 final class Effects implements Checker {
     private static final int WAIT_SECONDS = 10;
@@ -60,6 +63,7 @@ final class Effects implements Checker {
     private final Set<String> unclear = new HashSet<>();
 
     private final Set<String> seen = new HashSet<>();
+    private final Set<String> processes = new HashSet<>();
 
     /** Also the entities whose first events are removed. */
     private final Set<String> deleted = new HashSet<>();
@@ -89,10 +93,13 @@ final class Effects implements Checker {
         for (var entity : entities)
             for (var name : journal.entities(entity.type().name()))
                 read(journal, name, (revision, event) -> effects.add(name, revision, event));
-        for (var consumer : consumers)
+        for (var consumer : consumers) {
+            if (consumer instanceof DurableProcess) effects.processes.add(consumer.name());
             for (var name : journal.entities(consumer.type().name()))
                 if (effects.deleted.contains(name)) effects.deletedSources.add(name);
-                else read(journal, name, (revision, event) -> effects.deliver(consumer, name, revision, event));
+                else if (!effects.processes.contains(consumer.name()))
+                    read(journal, name, (revision, event) -> effects.deliver(consumer, name, revision, event));
+        }
         effects.findOthers();
         scheduled.check(effects.byKey::get, isAccepted, effects.violations::add);
         return effects;
@@ -213,11 +220,19 @@ final class Effects implements Checker {
         byKey.forEach((key, stored) -> {
             var cause = causeOf(key);
             if (!requests.containsKey(key)
+                    && !isFromProcess(stored)
                     && !mayHaveDeletedSource(cause)
                     && unclear.stream().noneMatch(cause::startsWith))
                 violations.add(stored + " has the key \"" + key + "\", but no client and no consumer sends such a"
                         + " command");
         });
+    }
+
+    private boolean isFromProcess(Stored stored) {
+        return Origin.of(stored.outcome())
+                .event()
+                .filter(event -> processes.contains(event.consumer()))
+                .isPresent();
     }
 
     /** A key that the consumer's code has chosen does not name its source. */
