@@ -2,6 +2,7 @@ package dev.parvi.sharding.allocation;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -36,6 +37,7 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
 
     private final ShardAllocationStrategy usual;
     private final Predicate<ActorRef> isLeaving;
+    private final BooleanSupplier isAnyoneLeaving;
     private final Function<ActorRef, Optional<Member>> members;
     private final LongSupplier nanoTime;
     private long usualNanos;
@@ -45,17 +47,19 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
     DrainingAllocationStrategy(
             ShardAllocationStrategy usual,
             Predicate<ActorRef> isLeaving,
+            BooleanSupplier isAnyoneLeaving,
             Function<ActorRef, Optional<Member>> members,
             LongSupplier nanoTime) {
         this.usual = usual;
         this.isLeaving = isLeaving;
+        this.isAnyoneLeaving = isAnyoneLeaving;
         this.members = members;
         this.nanoTime = nanoTime;
         this.usualNanos = nanoTime.getAsLong();
     }
 
     public DrainingAllocationStrategy(ShardAllocationStrategy usual, LeavingNodes nodes) {
-        this(usual, nodes::isLeaving, nodes::member, System::nanoTime);
+        this(usual, nodes::isLeaving, nodes::isAnyoneLeaving, nodes::member, System::nanoTime);
     }
 
     @Override
@@ -81,7 +85,8 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
             return Future$.MODULE$.successful(
                     CollectionConverters.asScala(java.util.Set.of(next)).toSet());
         }
-        if (now - usualNanos < USUAL_EVERY_NANOS) return nothing();
+        // The coordinator may be about to leave too. A shard that it has begun to move would wait for its successor.
+        if (isAnyoneLeaving.getAsBoolean() || now - usualNanos < USUAL_EVERY_NANOS) return nothing();
         usualNanos = now;
         return usual.rebalance(regions, moving);
     }

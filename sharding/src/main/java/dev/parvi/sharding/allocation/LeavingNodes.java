@@ -15,8 +15,10 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ShardCoordinator;
 
 /**
@@ -36,7 +38,8 @@ public final class LeavingNodes implements Extension {
     private static final Duration ANNOUNCE_EVERY = Duration.ofMillis(250);
     private static final Move MOVE = new Move();
     private static final Duration MOVE_EVERY = Duration.ofMillis(50);
-    private static final String COORDINATORS = "/system/sharding/*Coordinator/singleton/coordinator";
+    private static final String COORDINATOR = "Coordinator/singleton/coordinator";
+    private static final String COORDINATORS = "/system/sharding/*" + COORDINATOR;
     private static final Object REBALANCE = rebalanceTick();
     private static final long EXPIRY_NANOS = Duration.ofSeconds(3).toNanos();
 
@@ -54,6 +57,17 @@ public final class LeavingNodes implements Extension {
         try {
             var type = Class.forName(ShardCoordinator.class.getName() + "$RebalanceTick$");
             return Objects.requireNonNull(type.getField("MODULE$").get(null));
+        } catch (ReflectiveOperationException changed) {
+            throw new IllegalStateException("this version of Pekko Cluster Sharding is not supported", changed);
+        }
+    }
+
+    /** Pekko has no public way to ask for the locations of all shards. A coordinator sends them in reply to each registration of a region. */
+    private static Object registration(ActorRef region) {
+        try {
+            return Class.forName(ShardCoordinator.class.getName() + "$Internal$Register")
+                    .getConstructor(ActorRef.class)
+                    .newInstance(region);
         } catch (ReflectiveOperationException changed) {
             throw new IllegalStateException("this version of Pekko Cluster Sharding is not supported", changed);
         }
@@ -82,6 +96,11 @@ public final class LeavingNodes implements Extension {
         for (var member : cluster.state().getMembers())
             if (member.address().equals(address)) return Optional.of(member);
         return Optional.empty();
+    }
+
+    /** Returns whether any node will leave, even if its regions have already stopped. */
+    boolean isAnyoneLeaving() {
+        return announcedNanos.keySet().stream().anyMatch(this::isLeaving);
     }
 
     /** Returns whether another node can take shards. */
@@ -120,12 +139,35 @@ public final class LeavingNodes implements Extension {
         }
 
         @Override
+        public void preStart() {
+            nodes.cluster.subscribe(getSelf(), ClusterEvent.initialStateAsEvents(), ClusterEvent.MemberLeft.class);
+        }
+
+        @Override
+        public void postStop() {
+            nodes.cluster.unsubscribe(getSelf());
+        }
+
+        @Override
         public Receive createReceive() {
             return receiveBuilder()
                     .match(Announce.class, announce -> announceToAll())
                     .matchEquals(LEAVING, word -> onAnnounced(getSender().path().address()))
                     .match(Move.class, move -> moveShards())
+                    .match(ClusterEvent.MemberLeft.class, left -> locateShards(left.member()))
                     .build();
+        }
+
+        /** Coordinators on the leaving node still answer, because they stop only after all members have seen its new status. */
+        private void locateShards(Member leaving) {
+            if (nodes.isLeaving(nodes.cluster.selfAddress())) return;
+            var sharding = ClusterSharding.get(getContext().getSystem());
+            for (var type : sharding.getShardTypeNames()) {
+                var region = sharding.shardRegion(type);
+                getContext()
+                        .actorSelection(region.path().toStringWithAddress(leaving.address()) + COORDINATOR)
+                        .tell(registration(region), region);
+            }
         }
 
         private void onAnnounced(Address node) {

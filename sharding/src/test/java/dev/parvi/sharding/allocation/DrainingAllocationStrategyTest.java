@@ -32,7 +32,7 @@ final class DrainingAllocationStrategyTest {
     private final Usual usual = new Usual();
     private long nanos;
     private final DrainingAllocationStrategy allocation =
-            new DrainingAllocationStrategy(usual, leaving::contains, region -> Optional.empty(), () -> nanos);
+            new DrainingAllocationStrategy(usual, leaving::contains, () -> !leaving.isEmpty(), region -> Optional.empty(), () -> nanos);
 
     @BeforeAll
     static void start() {
@@ -87,6 +87,15 @@ final class DrainingAllocationStrategyTest {
         nanos += Duration.ofMillis(100).toNanos();
         assertThat(next(regions("1", "2"))).containsExactly("usual");
         assertThat(next(regions("1", "2"))).isEmpty();
+    }
+
+    @Test
+    void no_shard_is_rebalanced_between_the_end_of_a_region_and_the_end_of_its_node() {
+        leaving.add(goes);
+        nanos += Duration.ofSeconds(10).toNanos();
+        assertThat(next(Map.of(stays, shards("1 2")))).isEmpty();
+        leaving.clear();
+        assertThat(next(Map.of(stays, shards("1 2")))).containsExactly("usual");
     }
 
     private Set<String> next(Map<ActorRef, IndexedSeq<String>> regions, String... moving) {

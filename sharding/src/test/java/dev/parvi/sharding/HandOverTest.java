@@ -1,0 +1,73 @@
+package dev.parvi.sharding;
+
+import static dev.parvi.entity.LedgerCommands.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.parvi.entity.CommandOutcome;
+import dev.parvi.entity.CommandOutcome.Completed;
+import dev.parvi.entity.Ledger;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.testkit.javadsl.TestKit;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests a real cluster between the end of a shard coordinator and the start of its successor. */
+@NullMarked
+class HandOverTest {
+    private static final Duration SOON = Duration.ofSeconds(90);
+    private static final String SETTINGS = """
+            parvi.sharding.shards = 8
+            pekko.cluster.sharding.rebalance-interval = 1h
+            pekko.cluster { gossip-interval = 100ms, leader-actions-interval = 100ms, sharding.retry-interval = 200ms }
+            pekko.coordinated-shutdown.phases.cluster-exiting.timeout = 3s
+            """;
+
+    private final ActorSystem oldest = LedgerNodes.system(SETTINGS);
+    private final ActorSystem successor = LedgerNodes.system(SETTINGS);
+    private final ActorSystem third = LedgerNodes.system(SETTINGS);
+
+    @AfterEach
+    void stop() {
+        List.of(third, successor, oldest).forEach(TestKit::shutdownActorSystem);
+    }
+
+    @Test
+    void a_node_finds_the_shards_that_have_moved_without_the_next_coordinator() {
+        var ofOldest = join(oldest);
+        var ofSuccessor = join(successor);
+        var ofThird = join(third);
+        ofOldest.beginLeaving();
+        await().atMost(SOON).until(() -> ofOldest.counts().live() == 0 && serves(ofSuccessor));
+        assertThat(ofSuccessor.counts().live()).isPositive();
+
+        // Without its singleton manager, the successor never starts a coordinator.
+        successor.actorSelection("/system/sharding/*Coordinator").tell(PoisonPill.getInstance(), ActorRef.noSender());
+        CoordinatedShutdown.get(oldest)
+                .runAll(CoordinatedShutdown.unknownReason())
+                .toCompletableFuture()
+                .join();
+
+        await().atMost(SOON).until(() -> serves(ofThird));
+    }
+
+    private ShardedEntities join(ActorSystem system) {
+        var entities = LedgerNodes.join(system, oldest, List.of(new Ledger()));
+        await().atMost(SOON).until(() -> serves(entities));
+        return entities;
+    }
+
+    private static boolean serves(ShardedEntities entities) {
+        List<CompletableFuture<CommandOutcome>> replies = entities.idsOfAllShards("e").stream()
+                .map(id -> entities.askThroughShard(command(id, "Read", 0, "")))
+                .toList();
+        return replies.stream().allMatch(reply -> reply.join() instanceof Completed);
+    }
+}
