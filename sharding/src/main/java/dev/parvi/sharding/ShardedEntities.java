@@ -111,7 +111,7 @@ public final class ShardedEntities implements EntityClient {
         var settings = node.settings();
         var passivation = ClusterShardingSettings.PassivationStrategySettings$.MODULE$
                 .defaults()
-                .withIdleEntityPassivation(settings.passivateAfter())
+                .withIdleEntityPassivation(settings.passivateAfter(), settings.idleCheckEvery())
                 .withActiveEntityLimit(settings.liveEntitiesMax(entity.type()))
                 .withLeastRecentlyUsedReplacement();
         var sharding = ClusterSharding.get(system);

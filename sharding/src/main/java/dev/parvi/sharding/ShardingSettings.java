@@ -34,6 +34,9 @@ public record ShardingSettings(
     /** A process is loaded again for its next turn. Those that wait or have ended would otherwise fill the heap. */
     private static final int LIVE_PROCESSES_MAX = 10_000;
 
+    /** Pekko's scheduler refuses delays of more than 248 days. */
+    private static final Duration IDLE_CHECK_MAX = Duration.ofDays(1);
+
     public ShardingSettings {
         requirePositive("shards", shards);
         requirePositive("attempt-timeout", attemptTimeout.toMillis());
@@ -56,6 +59,11 @@ public record ShardingSettings(
                 config.getDuration("quarantine-retry"),
                 config.getDuration("slow-after"),
                 limits(config));
+    }
+
+    Duration idleCheckEvery() {
+        var half = passivateAfter.dividedBy(2);
+        return half.compareTo(IDLE_CHECK_MAX) < 0 ? half : IDLE_CHECK_MAX;
     }
 
     int liveEntitiesMax(EntityType<?, ?> type) {

@@ -163,6 +163,19 @@ class ShardedEntitiesTest {
         }
     }
 
+    @Test
+    void entities_may_stay_in_memory_for_years() {
+        var system = LedgerNodes.system("parvi.sharding.passivate-after = 3650d");
+        try {
+            var entities = LedgerNodes.join(system, system, List.of(new Ledger()));
+
+            await().atMost(Duration.ofSeconds(90))
+                    .until(() -> entities.ask(command("a", "Read", 0, "")).join() instanceof Completed);
+        } finally {
+            TestKit.shutdownActorSystem(system);
+        }
+    }
+
     private static CommandOutcome ask(String id, String method, long amount, String key) {
         var outcome = ENTITIES.ask(command(id, method, amount, key)).join();
         assertThat(outcome).isNotInstanceOf(OutcomeUnknown.class);
