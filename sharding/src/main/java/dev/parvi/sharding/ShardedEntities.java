@@ -19,7 +19,7 @@ import dev.parvi.protobuf.NodeRisks;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.sharding.allocation.Departure;
 import dev.parvi.sharding.allocation.DrainingAllocationStrategy;
-import dev.parvi.sharding.allocation.LeavingNodes;
+import dev.parvi.sharding.allocation.NodeAnnouncements;
 import dev.parvi.sharding.explain.Explainer;
 import dev.parvi.sharding.explain.Now;
 import dev.parvi.sharding.explain.RecentCommands;
@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -122,7 +123,8 @@ public final class ShardedEntities implements EntityClient {
                 new EntityMessages(settings.shards()),
                 new DrainingAllocationStrategy(
                         sharding.defaultShardAllocationStrategy(ClusterShardingSettings.create(system)),
-                        LeavingNodes.of(system)),
+                        NodeAnnouncements.of(system),
+                        EntityActor.isOurs(entity.type().name())),
                 EntityStop.STOP);
     }
 
@@ -229,6 +231,11 @@ public final class ShardedEntities implements EntityClient {
                         ExecutionContext.parasitic$.MODULE$));
     }
 
+    /** Announces to the cluster that this node warms up. No shards are rebalanced while the condition holds. */
+    public void beginWarmUp(BooleanSupplier goesOn) {
+        NodeAnnouncements.of(system).announceWarmUp(goesOn);
+    }
+
     /**
      * Announces to the cluster that this node will leave. Its shards then move to other nodes one at a time, while this node continues to
      * serve.
@@ -236,7 +243,7 @@ public final class ShardedEntities implements EntityClient {
     public void beginLeaving() {
         // Gives awaitLeft a current count to start with.
         countShards();
-        LeavingNodes.of(system).announceLeaving();
+        NodeAnnouncements.of(system).announceLeaving();
     }
 
     /** Completes with the number of shards left on this node, when there are none or when no more of them move. */

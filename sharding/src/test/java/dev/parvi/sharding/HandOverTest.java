@@ -10,6 +10,7 @@ import dev.parvi.entity.Ledger;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -19,13 +20,13 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests a real cluster between the end of a shard coordinator and the start of its successor. */
+/** Tests a real cluster whose nodes are replaced. */
 @NullMarked
 class HandOverTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final String SETTINGS = """
             parvi.sharding.shards = 8
-            pekko.cluster.sharding.rebalance-interval = 1h
+            pekko.cluster.sharding.rebalance-interval = 200ms
             pekko.cluster { gossip-interval = 100ms, leader-actions-interval = 100ms, sharding.retry-interval = 200ms }
             pekko.coordinated-shutdown.phases.cluster-exiting.timeout = 3s
             """;
@@ -56,6 +57,25 @@ class HandOverTest {
                 .join();
 
         await().atMost(SOON).until(() -> serves(ofThird));
+    }
+
+    @Test
+    void a_node_gets_its_share_only_after_its_warm_up() {
+        var ofOldest = join(oldest);
+        var isCold = new AtomicBoolean(true);
+        var ofSuccessor = LedgerNodes.join(successor, oldest, List.of(new Ledger()));
+        ofSuccessor.beginWarmUp(isCold::get);
+        await().atMost(SOON).until(() -> serves(ofSuccessor));
+
+        // Shards are rebalanced every nine seconds.
+        await().during(Duration.ofSeconds(11))
+                .atMost(SOON)
+                .failFast(() -> ofSuccessor.counts().recovered() > 0)
+                .until(() -> serves(ofOldest));
+        isCold.set(false);
+
+        await().atMost(SOON)
+                .until(() -> serves(ofOldest) && ofSuccessor.counts().live() > 0);
     }
 
     private ShardedEntities join(ActorSystem system) {

@@ -68,6 +68,7 @@ public record WarmUp(
         BooleanSupplier goesOn =
                 () -> !isOver.get() && !isCancelled.getAsBoolean() && System.nanoTime() - begun < limit.toNanos();
         LOG.info("Warming up for at most {} s", limit.toSeconds());
+        entities.beginWarmUp(goesOn);
         var settings =
                 HttpSettings.from(ConfigFactory.parseMap(Map.of("parvi.http.host", "127.0.0.1", "parvi.http.port", 0))
                         .withFallback(ConfigFactory.defaultReferenceUnresolved(WarmUp.class.getClassLoader()))

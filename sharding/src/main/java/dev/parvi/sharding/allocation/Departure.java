@@ -7,7 +7,8 @@ import org.apache.pekko.actor.ActorSystem;
 
 /** Waits until a leaving node has no shards any more. */
 public final class Departure {
-    private static final Duration CHECK_EVERY = Duration.ofMillis(100);
+    /** Each check sends a request to every shard of this node. */
+    private static final Duration CHECK_EVERY = Duration.ofMillis(250);
 
     /**
      * The time without a move after which the wait ends. No node takes the shards then: the coordinator is unavailable, or its release does
@@ -16,7 +17,7 @@ public final class Departure {
     private static final long STALLED_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final ActorSystem system;
-    private final LeavingNodes nodes;
+    private final NodeAnnouncements nodes;
     private final IntSupplier shards;
     private final CompletableFuture<Integer> over = new CompletableFuture<>();
     private int fewest = Integer.MAX_VALUE;
@@ -24,7 +25,7 @@ public final class Departure {
 
     private Departure(ActorSystem system, IntSupplier shards) {
         this.system = system;
-        this.nodes = LeavingNodes.of(system);
+        this.nodes = NodeAnnouncements.of(system);
         this.shards = shards;
     }
 

@@ -22,7 +22,10 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Moves the shards away from leaving nodes one at a time, and allocates no shards to these nodes. Delegates all other decisions to the
- * usual strategy. While a node leaves, {@link LeavingNodes} has it called many times a second. It calls the usual strategy no more often than Pekko would.
+ * usual strategy. While a node leaves, {@link NodeAnnouncements} has it called many times a second. It calls the usual strategy no more often than Pekko would.
+ *
+ * <p>The usual strategy does not rebalance while a node leaves: a move that the leaving coordinator has begun would wait for its successor.
+ * Nor does it while a node warms up, because clients of the moved entities would wait for a cold JVM.
  *
  * <p>While nodes of several releases run, shards are allocated to the release of the node that joined last, because the other nodes are
  * about to be replaced. Pekko's strategy would take the highest version. In a rollback, this would gather the shards on the nodes that are
@@ -37,7 +40,7 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
 
     private final ShardAllocationStrategy usual;
     private final Predicate<ActorRef> isLeaving;
-    private final BooleanSupplier isAnyoneLeaving;
+    private final BooleanSupplier isRebalancingPaused;
     private final Function<ActorRef, Optional<Member>> members;
     private final LongSupplier nanoTime;
     private long usualNanos;
@@ -47,19 +50,25 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
     DrainingAllocationStrategy(
             ShardAllocationStrategy usual,
             Predicate<ActorRef> isLeaving,
-            BooleanSupplier isAnyoneLeaving,
+            BooleanSupplier isRebalancingPaused,
             Function<ActorRef, Optional<Member>> members,
             LongSupplier nanoTime) {
         this.usual = usual;
         this.isLeaving = isLeaving;
-        this.isAnyoneLeaving = isAnyoneLeaving;
+        this.isRebalancingPaused = isRebalancingPaused;
         this.members = members;
         this.nanoTime = nanoTime;
         this.usualNanos = nanoTime.getAsLong();
     }
 
-    public DrainingAllocationStrategy(ShardAllocationStrategy usual, LeavingNodes nodes) {
-        this(usual, nodes::isLeaving, nodes::isAnyoneLeaving, nodes::member, System::nanoTime);
+    /** @param isProbe whether the warm-up sends its commands to this type, so that a node needs its shards to become warm */
+    public DrainingAllocationStrategy(ShardAllocationStrategy usual, NodeAnnouncements nodes, boolean isProbe) {
+        this(
+                usual,
+                nodes::isLeaving,
+                () -> nodes.isAnyoneLeaving() || (!isProbe && nodes.isAnyoneWarmingUp()),
+                nodes::member,
+                System::nanoTime);
     }
 
     @Override
@@ -85,8 +94,7 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
             return Future$.MODULE$.successful(
                     CollectionConverters.asScala(java.util.Set.of(next)).toSet());
         }
-        // The coordinator may be about to leave too. A shard that it has begun to move would wait for its successor.
-        if (isAnyoneLeaving.getAsBoolean() || now - usualNanos < USUAL_EVERY_NANOS) return nothing();
+        if (isRebalancingPaused.getAsBoolean() || now - usualNanos < USUAL_EVERY_NANOS) return nothing();
         usualNanos = now;
         return usual.rebalance(regions, moving);
     }

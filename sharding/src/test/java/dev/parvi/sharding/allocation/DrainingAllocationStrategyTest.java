@@ -31,8 +31,8 @@ final class DrainingAllocationStrategyTest {
     private final Set<ActorRef> leaving = new HashSet<>();
     private final Usual usual = new Usual();
     private long nanos;
-    private final DrainingAllocationStrategy allocation =
-            new DrainingAllocationStrategy(usual, leaving::contains, () -> !leaving.isEmpty(), region -> Optional.empty(), () -> nanos);
+    private final DrainingAllocationStrategy allocation = new DrainingAllocationStrategy(
+            usual, leaving::contains, () -> !leaving.isEmpty(), region -> Optional.empty(), () -> nanos);
 
     @BeforeAll
     static void start() {

@@ -42,7 +42,11 @@ final class RollingUpdateTest {
     private final Map<ActorRef, Member> members = new HashMap<>();
     private final Map<ActorRef, List<String>> shards = new HashMap<>();
     private final DrainingAllocationStrategy allocation = new DrainingAllocationStrategy(
-            new UsualStrategy(), region -> false, () -> false, region -> Optional.ofNullable(members.get(region)), () -> 0);
+            new UsualStrategy(),
+            region -> false,
+            () -> false,
+            region -> Optional.ofNullable(members.get(region)),
+            () -> 0);
     private int joined;
 
     @AfterAll

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorRef;
@@ -22,19 +23,20 @@ import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ShardCoordinator;
 
 /**
- * Tracks the nodes that have announced that they will leave. A leaving node repeats its announcement to all current members. An
+ * Tracks the nodes that have announced that they will leave, or that they warm up. A node repeats its announcement to all current members. An
  * announcement expires if it is not repeated, because another node may have taken the address.
  */
-public final class LeavingNodes implements Extension {
-    private static final AbstractExtensionId<LeavingNodes> ID = new AbstractExtensionId<>() {
+public final class NodeAnnouncements implements Extension {
+    private static final AbstractExtensionId<NodeAnnouncements> ID = new AbstractExtensionId<>() {
         @Override
-        public LeavingNodes createExtension(ExtendedActorSystem system) {
-            return new LeavingNodes(system);
+        public NodeAnnouncements createExtension(ExtendedActorSystem system) {
+            return new NodeAnnouncements(system);
         }
     };
 
     private static final String ACTOR = "parvi-leaving";
     private static final String LEAVING = "leaving";
+    private static final String WARMING_UP = "warming-up";
     private static final Duration ANNOUNCE_EVERY = Duration.ofMillis(250);
     private static final Move MOVE = new Move();
     private static final Duration MOVE_EVERY = Duration.ofMillis(50);
@@ -46,8 +48,9 @@ public final class LeavingNodes implements Extension {
     private final Cluster cluster;
     private final Map<Address, Long> announcedNanos = new ConcurrentHashMap<>();
     private final ActorRef actor;
+    private volatile long warmUpNanos = System.nanoTime() - EXPIRY_NANOS;
 
-    private LeavingNodes(ActorSystem system) {
+    private NodeAnnouncements(ActorSystem system) {
         this.cluster = Cluster.get(system);
         this.actor = system.actorOf(Props.create(Announcer.class, () -> new Announcer(this)), ACTOR);
     }
@@ -74,13 +77,22 @@ public final class LeavingNodes implements Extension {
     }
 
     /** Returns the instance of this actor system. It receives announcements from the first call on. */
-    public static LeavingNodes of(ActorSystem system) {
+    public static NodeAnnouncements of(ActorSystem system) {
         return ID.get(system);
     }
 
     /** Starts to announce that this node will leave. */
     public void announceLeaving() {
-        actor.tell(new Announce(), ActorRef.noSender());
+        actor.tell(new Announce(LEAVING, () -> true), ActorRef.noSender());
+    }
+
+    /** Announces that this node warms up, for as long as the condition holds. */
+    public void announceWarmUp(BooleanSupplier goesOn) {
+        actor.tell(new Announce(WARMING_UP, goesOn), ActorRef.noSender());
+    }
+
+    boolean isAnyoneWarmingUp() {
+        return System.nanoTime() - warmUpNanos < EXPIRY_NANOS;
     }
 
     /** Returns whether this actor runs on a node that will leave. */
@@ -126,15 +138,15 @@ public final class LeavingNodes implements Extension {
         return address.hasLocalScope() ? cluster.selfAddress() : address;
     }
 
-    private record Announce() {}
+    private record Announce(String word, BooleanSupplier goesOn) {}
 
     private record Move() {}
 
     /** Sends and receives the announcements. */
     private static final class Announcer extends AbstractActorWithTimers {
-        private final LeavingNodes nodes;
+        private final NodeAnnouncements nodes;
 
-        Announcer(LeavingNodes nodes) {
+        Announcer(NodeAnnouncements nodes) {
             this.nodes = nodes;
         }
 
@@ -151,7 +163,8 @@ public final class LeavingNodes implements Extension {
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .match(Announce.class, announce -> announceToAll())
+                    .match(Announce.class, this::announceToAll)
+                    .matchEquals(WARMING_UP, word -> nodes.warmUpNanos = System.nanoTime())
                     .matchEquals(LEAVING, word -> onAnnounced(getSender().path().address()))
                     .match(Move.class, move -> moveShards())
                     .match(ClusterEvent.MemberLeft.class, left -> locateShards(left.member()))
@@ -183,14 +196,15 @@ public final class LeavingNodes implements Extension {
             getTimers().startSingleTimer(MOVE, MOVE, MOVE_EVERY);
         }
 
-        private void announceToAll() {
-            nodes.cluster.state().getMembers().forEach(this::announce);
-            getTimers().startSingleTimer(LEAVING, new Announce(), ANNOUNCE_EVERY);
+        private void announceToAll(Announce announce) {
+            if (!announce.goesOn().getAsBoolean()) return;
+            nodes.cluster.state().getMembers().forEach(member -> announce(member, announce.word()));
+            getTimers().startSingleTimer(announce.word(), announce, ANNOUNCE_EVERY);
         }
 
-        private void announce(Member member) {
+        private void announce(Member member, String word) {
             var path = new RootActorPath(member.address(), "/").child("user").child(ACTOR);
-            getContext().actorSelection(path).tell(LEAVING, getSelf());
+            getContext().actorSelection(path).tell(word, getSelf());
         }
     }
 }
