@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorRef;
@@ -15,36 +16,41 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ShardCoordinator;
 
 /**
- * Tracks the nodes that have announced that they will leave. A leaving node repeats its announcement to all current members. An
+ * Tracks the nodes that have announced that they will leave, or that they warm up. A node repeats its announcement to all current members. An
  * announcement expires if it is not repeated, because another node may have taken the address.
  */
-public final class LeavingNodes implements Extension {
-    private static final AbstractExtensionId<LeavingNodes> ID = new AbstractExtensionId<>() {
+public final class NodeAnnouncements implements Extension {
+    private static final AbstractExtensionId<NodeAnnouncements> ID = new AbstractExtensionId<>() {
         @Override
-        public LeavingNodes createExtension(ExtendedActorSystem system) {
-            return new LeavingNodes(system);
+        public NodeAnnouncements createExtension(ExtendedActorSystem system) {
+            return new NodeAnnouncements(system);
         }
     };
 
     private static final String ACTOR = "parvi-leaving";
     private static final String LEAVING = "leaving";
+    private static final String WARMING_UP = "warming-up";
     private static final Duration ANNOUNCE_EVERY = Duration.ofMillis(250);
     private static final Move MOVE = new Move();
     private static final Duration MOVE_EVERY = Duration.ofMillis(50);
-    private static final String COORDINATORS = "/system/sharding/*Coordinator/singleton/coordinator";
+    private static final String COORDINATOR = "Coordinator/singleton/coordinator";
+    private static final String COORDINATORS = "/system/sharding/*" + COORDINATOR;
     private static final Object REBALANCE = rebalanceTick();
     private static final long EXPIRY_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final Cluster cluster;
     private final Map<Address, Long> announcedNanos = new ConcurrentHashMap<>();
     private final ActorRef actor;
+    private volatile long warmUpNanos = System.nanoTime() - EXPIRY_NANOS;
 
-    private LeavingNodes(ActorSystem system) {
+    private NodeAnnouncements(ActorSystem system) {
         this.cluster = Cluster.get(system);
         this.actor = system.actorOf(Props.create(Announcer.class, () -> new Announcer(this)), ACTOR);
     }
@@ -59,14 +65,34 @@ public final class LeavingNodes implements Extension {
         }
     }
 
+    /** Pekko has no public way to ask for the locations of all shards. A coordinator sends them in reply to each registration of a region. */
+    private static Object registration(ActorRef region) {
+        try {
+            return Class.forName(ShardCoordinator.class.getName() + "$Internal$Register")
+                    .getConstructor(ActorRef.class)
+                    .newInstance(region);
+        } catch (ReflectiveOperationException changed) {
+            throw new IllegalStateException("this version of Pekko Cluster Sharding is not supported", changed);
+        }
+    }
+
     /** Returns the instance of this actor system. It receives announcements from the first call on. */
-    public static LeavingNodes of(ActorSystem system) {
+    public static NodeAnnouncements of(ActorSystem system) {
         return ID.get(system);
     }
 
     /** Starts to announce that this node will leave. */
     public void announceLeaving() {
-        actor.tell(new Announce(), ActorRef.noSender());
+        actor.tell(new Announce(LEAVING, () -> true), ActorRef.noSender());
+    }
+
+    /** Announces that this node warms up, for as long as the condition holds. */
+    public void announceWarmUp(BooleanSupplier goesOn) {
+        actor.tell(new Announce(WARMING_UP, goesOn), ActorRef.noSender());
+    }
+
+    boolean isAnyoneWarmingUp() {
+        return System.nanoTime() - warmUpNanos < EXPIRY_NANOS;
     }
 
     /** Returns whether this actor runs on a node that will leave. */
@@ -82,6 +108,11 @@ public final class LeavingNodes implements Extension {
         for (var member : cluster.state().getMembers())
             if (member.address().equals(address)) return Optional.of(member);
         return Optional.empty();
+    }
+
+    /** Returns whether any node will leave, even if its regions have already stopped. */
+    boolean isAnyoneLeaving() {
+        return announcedNanos.keySet().stream().anyMatch(this::isLeaving);
     }
 
     /** Returns whether another node can take shards. */
@@ -107,25 +138,49 @@ public final class LeavingNodes implements Extension {
         return address.hasLocalScope() ? cluster.selfAddress() : address;
     }
 
-    private record Announce() {}
+    private record Announce(String word, BooleanSupplier goesOn) {}
 
     private record Move() {}
 
     /** Sends and receives the announcements. */
     private static final class Announcer extends AbstractActorWithTimers {
-        private final LeavingNodes nodes;
+        private final NodeAnnouncements nodes;
 
-        Announcer(LeavingNodes nodes) {
+        Announcer(NodeAnnouncements nodes) {
             this.nodes = nodes;
+        }
+
+        @Override
+        public void preStart() {
+            nodes.cluster.subscribe(getSelf(), ClusterEvent.initialStateAsEvents(), ClusterEvent.MemberLeft.class);
+        }
+
+        @Override
+        public void postStop() {
+            nodes.cluster.unsubscribe(getSelf());
         }
 
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .match(Announce.class, announce -> announceToAll())
+                    .match(Announce.class, this::announceToAll)
+                    .matchEquals(WARMING_UP, word -> nodes.warmUpNanos = System.nanoTime())
                     .matchEquals(LEAVING, word -> onAnnounced(getSender().path().address()))
                     .match(Move.class, move -> moveShards())
+                    .match(ClusterEvent.MemberLeft.class, left -> locateShards(left.member()))
                     .build();
+        }
+
+        /** Coordinators on the leaving node still answer, because they stop only after all members have seen its new status. */
+        private void locateShards(Member leaving) {
+            if (nodes.isLeaving(nodes.cluster.selfAddress())) return;
+            var sharding = ClusterSharding.get(getContext().getSystem());
+            for (var type : sharding.getShardTypeNames()) {
+                var region = sharding.shardRegion(type);
+                getContext()
+                        .actorSelection(region.path().toStringWithAddress(leaving.address()) + COORDINATOR)
+                        .tell(registration(region), region);
+            }
         }
 
         private void onAnnounced(Address node) {
@@ -141,14 +196,15 @@ public final class LeavingNodes implements Extension {
             getTimers().startSingleTimer(MOVE, MOVE, MOVE_EVERY);
         }
 
-        private void announceToAll() {
-            nodes.cluster.state().getMembers().forEach(this::announce);
-            getTimers().startSingleTimer(LEAVING, new Announce(), ANNOUNCE_EVERY);
+        private void announceToAll(Announce announce) {
+            if (!announce.goesOn().getAsBoolean()) return;
+            nodes.cluster.state().getMembers().forEach(member -> announce(member, announce.word()));
+            getTimers().startSingleTimer(announce.word(), announce, ANNOUNCE_EVERY);
         }
 
-        private void announce(Member member) {
+        private void announce(Member member, String word) {
             var path = new RootActorPath(member.address(), "/").child("user").child(ACTOR);
-            getContext().actorSelection(path).tell(LEAVING, getSelf());
+            getContext().actorSelection(path).tell(word, getSelf());
         }
     }
 }
