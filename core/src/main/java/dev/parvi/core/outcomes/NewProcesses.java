@@ -1,7 +1,7 @@
 package dev.parvi.core.outcomes;
 
-import dev.parvi.entity.NotServing;
 import dev.parvi.entity.EntityCommand;
+import dev.parvi.entity.NotServing;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

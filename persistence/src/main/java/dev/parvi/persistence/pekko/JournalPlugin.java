@@ -358,7 +358,11 @@ class JournalPlugin extends AsyncWriteJournal {
         /** Returns the exception for an append that was fenced, if it was. */
         Optional<Throwable> lostFence(AppendResult result) {
             return result.fold(
-                    appended -> Optional.empty(), fenced -> Optional.of(StoredEvents.startsProcess(toAppend()) ? NewProcesses.WRONG : new NotServing(fenced.describe(toAppend()))));
+                    appended -> Optional.empty(),
+                    fenced -> Optional.of(
+                            StoredEvents.startsProcess(toAppend())
+                                    ? NewProcesses.WRONG
+                                    : new NotServing(fenced.describe(toAppend()))));
         }
 
         /** Each row has the writer, which only has to differ among the copies of one entity. The last group of a random UUID has 48 bits. */
