@@ -427,7 +427,12 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         log.warn("{} is deleted, but its history is not completely removed: {}", persistenceId, cause.toString());
         var system = getContext().getSystem();
         system.scheduler()
-                .scheduleOnce(node.settings().quarantineRetry(), getSelf(), message, system.dispatcher(), getSelf());
+                .scheduleOnce(
+                        ShardingSettings.schedulable(node.settings().quarantineRetry()),
+                        getSelf(),
+                        message,
+                        system.dispatcher(),
+                        getSelf());
     }
 
     // Failure and shutdown

@@ -47,7 +47,9 @@ final class Quarantine {
         var entry = cases.get(persistenceId);
         var left = entry == null ? retryAfter : Duration.ofNanos(Math.max(0, entry.untilNanos() - System.nanoTime()));
         var system = actor.system();
-        system.scheduler().scheduleOnce(left, actor.self(), End.NOW, system.dispatcher(), actor.self());
+        system.scheduler()
+                .scheduleOnce(
+                        ShardingSettings.schedulable(left), actor.self(), End.NOW, system.dispatcher(), actor.self());
     }
 
     int size() {

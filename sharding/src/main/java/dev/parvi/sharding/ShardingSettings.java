@@ -35,7 +35,7 @@ public record ShardingSettings(
     private static final int LIVE_PROCESSES_MAX = 10_000;
 
     /** Pekko's scheduler refuses delays of more than 248 days. */
-    private static final Duration IDLE_CHECK_MAX = Duration.ofDays(1);
+    private static final Duration DELAY_MAX = Duration.ofDays(240);
 
     public ShardingSettings {
         requirePositive("shards", shards);
@@ -62,8 +62,12 @@ public record ShardingSettings(
     }
 
     Duration idleCheckEvery() {
-        var half = passivateAfter.dividedBy(2);
-        return half.compareTo(IDLE_CHECK_MAX) < 0 ? half : IDLE_CHECK_MAX;
+        return schedulable(passivateAfter.dividedBy(2));
+    }
+
+    /** Shortens the delay of a check or a retry, for which it does no harm to come early. */
+    static Duration schedulable(Duration delay) {
+        return delay.compareTo(DELAY_MAX) < 0 ? delay : DELAY_MAX;
     }
 
     int liveEntitiesMax(EntityType<?, ?> type) {

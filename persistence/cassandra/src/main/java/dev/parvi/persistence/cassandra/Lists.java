@@ -111,12 +111,16 @@ final class Lists implements ListStore {
                                 requests.send(cql.add(entity, entry, width.sliceOf(entity), version.time())))));
     }
 
-    /** Looks into the slices of other widths first. Otherwise the first 16 slices would get a tombstone for each deletion in the whole index. */
-    private CompletableFuture<Void> remove(String entity, ListEntry entry, long time) {
+    /**
+     * Looks into the slices of other widths first. Otherwise the first 16 slices would get a tombstone for each deletion in the whole index.
+     *
+     * @param mayBeHidden whether the entry may be on fewer replicas than a quorum, where a read can miss it
+     */
+    private CompletableFuture<Void> remove(String entity, ListEntry entry, long time, boolean mayBeHidden) {
         return slices.recent(entry.index())
                 .thenCompose(width -> all(width.possibleSlicesOf(entity).map(slice -> {
                     var deletion = cql.remove(entity, entry, slice, time);
-                    return slice == width.sliceOf(entity)
+                    return mayBeHidden || slice == width.sliceOf(entity)
                             ? requests.send(deletion)
                             : requests.sendForAll(cql.find(entity, entry, slice))
                                     .thenCompose(rows -> rows.isEmpty()
@@ -145,11 +149,17 @@ final class Lists implements ListStore {
         var others = obsolete.stream()
                 .filter(version -> !version.isOf(counting.revision(), counting.writer()))
                 .toList();
+        // The appends of these versions have failed, perhaps while they wrote their entries.
+        var uncounted = others.stream()
+                .filter(version -> kept.map(last -> !version.equals(last) && version.revision() >= last.revision())
+                        .orElse(version.revision() >= counting.revision()))
+                .flatMap(version -> version.entries().stream())
+                .toList();
         return all(obsolete.stream()
                         .flatMap(version -> version.entries().stream())
                         .filter(entry -> !counting.entries().contains(entry))
                         .distinct()
-                        .map(entry -> remove(entity, entry, counting.time())))
+                        .map(entry -> remove(entity, entry, counting.time(), uncounted.contains(entry))))
                 .thenCompose(removed -> others.isEmpty()
                         ? CompletableFuture.completedFuture(null)
                         : requests.send(cql.removeVersions(entity, others, kept)));
@@ -301,7 +311,7 @@ final class Lists implements ListStore {
                 entity,
                 versions.isProven(entity, counting)
                         .thenCompose(isProven -> isProven
-                                ? remove(entity, entry, counting.time())
+                                ? remove(entity, entry, counting.time(), true)
                                 : CompletableFuture.completedFuture(null)));
     }
 
