@@ -69,7 +69,7 @@ class CassandraCostScenario {
             System.out.println("a second with one command: " + aSecond + "\na wire: " + aWire);
             assertThat(aSecond.statements()).as("%s", aSecond).isLessThanOrEqualTo(40);
             assertThat(aSecond.transactions()).as("%s", aSecond).isBetween(0.1, 1.0);
-            assertThat(aWire.statements()).as("%s", aWire).isLessThanOrEqualTo(50);
+            assertThat(aWire.statements()).as("%s", aWire).isLessThanOrEqualTo(46);
             assertThat(aWire.transactions()).as("%s", aWire).isBetween(0.9, 1.1);
         }
     }

@@ -47,13 +47,15 @@ public final class RetryPolicy {
 
     /**
      * Returns whether an earlier attempt that got no answer may still be executed after this rejection of a client's command, which is not stored.
-     * No command is executed after a deletion, or with a key that has expired or that another one has used.
+     * No command is executed after a deletion, or with a key that has expired or that another one has used, and no process starts twice.
      */
     public static boolean mayBeOvertaken(EntityCommand command, Rejection rejection) {
         return !command.method().isQuery()
                 && rejection.code() != Rejection.Code.KEY_REUSED
                 && rejection.code() != Rejection.Code.KEY_EXPIRED
-                && rejection.code() != Rejection.Code.DELETED;
+                && rejection.code() != Rejection.Code.DELETED
+                && !(rejection.code() == Rejection.Code.ALREADY_EXISTS
+                        && command.type().isRun(command.method()));
     }
 
     /** Returns the pause before a command is sent again after this number of attempts. */

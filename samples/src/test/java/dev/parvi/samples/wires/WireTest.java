@@ -5,7 +5,9 @@ import static dev.parvi.samples.wires.WireResult.Outcome.EXPIRED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.entity.Rejection;
+import dev.parvi.process.journal.Calls;
 import dev.parvi.samples.bank.Account;
 import dev.parvi.samples.bank.AccountClient;
 import dev.parvi.samples.bank.DepositRequest;
@@ -42,6 +44,16 @@ final class WireTest {
         assertThatThrownBy(() -> WireClient.blocking(entities).run("w1", wire("ann", "full", 70)))
                 .isInstanceOf(Rejection.class);
         assertThat(balance("ann")).isEqualTo(100);
+    }
+
+    @Test
+    void no_late_attempt_can_start_a_process_that_exists() {
+        var run = Calls.own(new Wire().type(), "w1", "Run", wire("ann", "bob", 1));
+
+        assertThat(RetryPolicy.mayBeOvertaken(run, Rejection.of(Rejection.Code.ALREADY_EXISTS, "another request")))
+                .isFalse();
+        assertThat(RetryPolicy.mayBeOvertaken(run, Rejection.of(Rejection.Code.REVISION_MISMATCH, "another revision")))
+                .isTrue();
     }
 
     static WireRequest wire(String from, String to, long amount) {
