@@ -19,7 +19,10 @@ if [ ! -x "$home/bin/mvn" ]; then
   chmod +x "$staging/unpacked/apache-maven-$version/bin/mvn"
   mkdir -p "$(dirname "$home")"
   # Another build may have been faster; theirs is as good as ours.
-  mv -T "$staging/unpacked/apache-maven-$version" "$home" 2>/dev/null || [ -x "$home/bin/mvn" ]
+  if ! failure=$(mv "$staging/unpacked/apache-maven-$version" "$(dirname "$home")/" 2>&1) && [ ! -x "$home/bin/mvn" ]; then
+    echo "mvnw: Maven could not be moved to $home: $failure" >&2
+    exit 1
+  fi
   rm -rf "$staging"
   trap - EXIT
 fi
@@ -34,6 +37,7 @@ status=0
 "$home/bin/mvn" "$@" || status=$?
 written() { { find . -path "*/target/*-reports/$1" -newer "$started" 2>/dev/null || true; } | sort; }
 reports=$(written 'TEST-*.xml')
+named_test=' -D(it\.)?test=[^ ]*'
 if [ -n "$reports" ]; then
   if ! "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 .mvn/TestSummary.java "$@" <<<"$reports"; then
     status=1
@@ -41,7 +45,7 @@ if [ -n "$reports" ]; then
     echo "mvnw: the build FAILED outside these tests, or a JVM of tests has crashed: see the errors above. Later tests have not run." >&2
     written '*.dump*' >&2
   fi
-elif [ $status -eq 0 ] && [[ " $*" =~ \ -D(it\.)?test=[^\ ]* ]]; then
+elif [ $status -eq 0 ] && [[ " $*" =~ $named_test ]]; then
   echo "mvnw: FAILED, because no test matches${BASH_REMATCH[0]}. -Dtest names a *Test; -Dit.test names an *IT, *Scenario or *DocTest, and needs the phase verify." >&2
   status=1
 fi

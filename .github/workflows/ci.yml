@@ -41,3 +41,71 @@ jobs:
         with:
           name: reports-jdk-${{ matrix.jdk }}
           path: "**/target/*-reports"
+
+  # The test command of the README, as a user other than root.
+  quick:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: macos-15, jdk: 17 }
+          - { os: ubuntu-24.04, jdk: 21 }
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.jdk }}
+      - run: ./mvnw verify
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: reports-${{ matrix.os }}-jdk-${{ matrix.jdk }}
+          path: "**/target/*-reports"
+
+  # The command needs a Unix shell, so Linux writes the project that Windows builds.
+  new-project:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - name: Create a project
+        run: |
+          ./parvi install
+          mkdir -p "$RUNNER_TEMP/user/repository/dev"
+          cd "$RUNNER_TEMP/user"
+          ~/.local/bin/parvi new shop
+          cp -R ~/.m2/repository/dev/parvi repository/dev
+      - uses: actions/upload-artifact@v4
+        with:
+          name: new-project
+          path: ${{ runner.temp }}/user
+
+  windows:
+    needs: new-project
+    runs-on: windows-2025
+    timeout-minutes: 20
+    steps:
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: actions/download-artifact@v5
+        with:
+          name: new-project
+      - name: Build and test the project without Bash
+        shell: cmd
+        working-directory: shop
+        run: mvn -B "-Dmaven.repo.local=%GITHUB_WORKSPACE%\repository" verify

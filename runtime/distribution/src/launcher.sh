@@ -2,6 +2,16 @@
 
 say() { echo "parvi: $*" >&2; }
 
+# Prints the path of a file without symbolic links. Older versions of macOS have no option of readlink for this.
+real_path() (
+  file=$1
+  while [ -L "$file" ]; do
+    link=$(readlink "$file")
+    case $link in /*) file=$link ;; *) file=$(dirname "$file")/$link ;; esac
+  done
+  CDPATH='' cd -P "$(dirname "$file")" && printf '%s\n' "$(pwd -P)/${file##*/}"
+)
+
 # Every JDK says in the file `release` which one it is; asking java itself costs a tenth of a second.
 find_java() {
   java=${JAVA_HOME:+$JAVA_HOME/bin/java}
@@ -13,7 +23,17 @@ find_java() {
     say "No JDK was found: set JAVA_HOME to a JDK 17 or newer, or put its java on the PATH."
     exit 3
   }
-  java_home=$(dirname "$(dirname "$(readlink -f "$java")")")
+  java_home=$(dirname "$(dirname "$(real_path "$java")")")
+  # On macOS, /usr/bin/java is no link but a program that looks for a JDK, so /usr must not become JAVA_HOME.
+  if [ ! -r "$java_home/release" ] && [ "$(uname)" = Darwin ]; then
+    java_settings=$("$java" -XshowSettings:properties -version 2>&1) || {
+      printf '%s\n' "$java_settings" >&2
+      say "No JDK was found: set JAVA_HOME to a JDK 17 or newer, or put its java on the PATH."
+      exit 3
+    }
+    java_home=$(printf '%s\n' "$java_settings" | sed -n 's/^ *java\.home = //p')
+    java=$java_home/bin/java
+  fi
   if [ -r "$java_home/release" ]; then
     java_version=$(sed -n 's/^JAVA_VERSION="\([^"]*\)".*/\1/p' "$java_home/release")
   else

@@ -206,7 +206,9 @@ public final class MemberDirectory {
         return Member.fromText(new String(text, StandardCharsets.UTF_8));
     }
 
+    /** Windows cannot open a folder. */
     private static void sync(Path folder) throws IOException {
+        if (!folder.getFileSystem().supportedFileAttributeViews().contains("posix")) return;
         try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
             channel.force(true);
         }

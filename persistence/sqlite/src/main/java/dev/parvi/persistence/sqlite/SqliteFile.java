@@ -174,7 +174,9 @@ public final class SqliteFile {
         }
     }
 
+    /** Windows cannot open a folder. */
     private static void sync(Path folder) throws IOException {
+        if (!folder.getFileSystem().supportedFileAttributeViews().contains("posix")) return;
         try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
             channel.force(true);
         }
