@@ -7,6 +7,13 @@ import java.util.List;
  * The context of a command, for decisions that depend on it. Event methods do not get a context, because a replay must not depend on the
  * sender or the time of a command.
  *
+ * <p>Its methods throw no exceptions.
+ *
+ * <pre>{@code
+ * var now = context.time();  // right
+ * var now = Instant.now();   // wrong: the decision no longer follows from the arguments
+ * }</pre>
+ *
  * @param entityId the id under which the entity is addressed
  * @param revision the revision of the entity before this command, as clients see it; 0 if it has no events. It is the number of events until a
  *     store is restored, and jumps then

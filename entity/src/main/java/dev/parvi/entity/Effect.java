@@ -6,7 +6,13 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The result of a command as data: events to store with a reply, only a reply, or a rejection. Returning an effect does not execute it.
+ * The result of a command as data: events to store with a reply, only a reply, or a rejection. Creating an effect does not execute it:
+ * the method of the entity must return it.
+ *
+ * <pre>{@code
+ * return persist(deposited(amount)).thenReply(after -> balance(after));  // right
+ * return persist(deposited(amount)).thenReply(after -> balance(state));  // wrong: the state before the event
+ * }</pre>
  *
  * @param <R> the reply message
  */
@@ -50,17 +56,29 @@ public sealed interface Effect<R extends Message> permits ReadEffect, Effect.Per
         /**
          * Erases all events before the last of these, with their snapshots, replies and recorded steps. The state after the events
          * remains, so they must remove from it what has to go. The type needs the option {@code keep} or {@code expire_after}.
+         *
+         * <p>This method does not throw. If the type has neither option, or there are no events, the command is rejected and stores nothing.
          */
         public Events<S> thenForget() {
             return new Events<>(events, true);
         }
 
-        /** Replies with the result of {@code reply}, which gets the state after the events and must not have side effects. */
+        /**
+         * Replies with the result of {@code reply}, which gets the state after the events and must not have side effects.
+         *
+         * <p>The function runs before anything is stored. If it throws, the command stores nothing.
+         *
+         * @throws NullPointerException if the list of events contains null
+         */
         public <R extends Message> Effect<R> thenReply(Function<? super S, ? extends R> reply) {
             return new Persist<S, R>(events, reply, forgets);
         }
 
-        /** Replies with a message that has no field set. */
+        /**
+         * Replies with a message that has no field set.
+         *
+         * @throws NullPointerException if the list of events contains null
+         */
         @SuppressWarnings("unchecked")
         public <R extends Message> Effect<R> done() {
             // CommandPipeline replaces it with the reply message of the rpc, which is not known here.

@@ -11,7 +11,8 @@ import java.util.List;
  * The base class of all generated entity classes. Methods are pure functions of their arguments. One instance handles all entities of its
  * type on many threads, so it must not keep any state.
  *
- * <p>Extend the generated class, not this one, and list your class in {@code META-INF/services/dev.parvi.entity.Entity}.
+ * <p>Extend the generated class, not this one. A build with {@code parvi-parent} lists your class in {@code
+ * META-INF/services/dev.parvi.entity.Entity}, where a node finds it. Only a build without the execution {@code parvi-classes} needs that file by hand.
  *
  * @param <S> the state message
  * @param <E> the event message
@@ -37,7 +38,11 @@ public abstract class Entity<S extends Message, E extends Message> {
         return state;
     }
 
-    /** Stores these events atomically and in this order. */
+    /**
+     * Stores these events atomically and in this order.
+     *
+     * @throws NullPointerException if an event is null
+     */
     @SafeVarargs
     protected final Effect.Events<S> persist(E first, E... more) {
         if (more.length == 0) return new Effect.Events<>(List.of(first));
@@ -57,12 +62,20 @@ public abstract class Entity<S extends Message, E extends Message> {
         return new ReadEffect.Reply<>(message);
     }
 
-    /** Rejects the command without storing anything. */
+    /**
+     * Rejects the command without storing anything.
+     *
+     * @throws IllegalArgumentException if the code is reserved for Parvi: entities use the codes up to {@code RESOURCE_EXHAUSTED}
+     */
     protected final <R extends Message> ReadEffect<R> reject(Rejection.Code code, String message) {
         return reject(Rejection.of(forAuthors(code), message));
     }
 
-    /** Rejects the command because of one field of the request, named as in the {@code .proto} file. */
+    /**
+     * Rejects the command because of one field of the request, named as in the {@code .proto} file.
+     *
+     * @throws IllegalArgumentException if the code is reserved for Parvi: entities use the codes up to {@code RESOURCE_EXHAUSTED}
+     */
     protected final <R extends Message> ReadEffect<R> reject(Rejection.Code code, String field, String message) {
         return reject(Rejection.ofField(forAuthors(code), field, message));
     }

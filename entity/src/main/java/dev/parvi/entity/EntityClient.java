@@ -5,18 +5,24 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Sends commands to the entities of the cluster. The HTTP server and the generated clients use it. */
+/** Sends commands to the entities of the cluster. Pass it to a generated client, as in {@code AccountClient.of(node.client())}. */
 @FunctionalInterface
 public interface EntityClient {
     /**
      * Sends a command and completes with its outcome. The future never fails: every failure is an outcome. After a timeout, the outcome is
      * {@link OutcomeUnknown}.
+     *
+     * @throws IllegalStateException if this is the context of a consumer, and the code of a step calls it. The same misuse holds a process
      */
     CompletableFuture<CommandOutcome> ask(EntityCommand command);
 
     /**
      * Sends {@code Run} to a process and completes with its result, or repeats a query at each change of its entity until the reply meets the
      * condition. The future fails with a {@link java.util.concurrent.TimeoutException} at the deadline of the command.
+     *
+     * <p>In a process, waiting for a query holds the process.
+     *
+     * @throws UnsupportedOperationException if this client cannot wait, such as the context of a consumer
      */
     default CompletableFuture<CommandOutcome> askAndWait(EntityCommand command, Predicate<Message> condition) {
         throw new UnsupportedOperationException(
@@ -24,8 +30,11 @@ public interface EntityClient {
     }
 
     /**
-     * Reads a page of a list; see {@link ListQuery}. Throws a {@link Rejection} if the request is invalid. The future fails with {@link NotServing}
-     * while the index is being built, or the store is not available.
+     * Reads a page of a list; see {@link ListQuery}. The future fails with {@link NotServing} while
+     * the index is being built, or the store is not available.
+     *
+     * @throws Rejection if the request is invalid. In a process, an invalid request holds the process instead
+     * @throws UnsupportedOperationException if this client has no lists, such as one that schedules commands
      */
     default CompletableFuture<ListQuery.Page> list(ListQuery.Request request) {
         throw new UnsupportedOperationException("this client has no lists");
@@ -35,6 +44,8 @@ public interface EntityClient {
      * Adds up the entities of a list, and fails like {@link #list}.
      *
      * @param groupBy empty for no groups
+     * @throws Rejection if the request is invalid
+     * @throws UnsupportedOperationException if this client has no totals, such as the context of a consumer or process
      */
     default CompletableFuture<ListQuery.Sums> totals(ListQuery.Request request, String groupBy, List<String> sums) {
         throw new UnsupportedOperationException(

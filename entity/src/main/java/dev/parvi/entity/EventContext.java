@@ -20,6 +20,14 @@ import java.util.function.Function;
  * <p>An event is handled when the consumer's method has returned, all commands have been answered, and all stages passed to {@link #await}
  * have completed. If one of them fails, the event is delivered again later. A {@link Rejection} is an answer: handle it in the future of the
  * command if it matters.
+ *
+ * <pre>{@code
+ * AccountClient.of(context).deposit(id, request);        // right
+ * AccountClient.of(node.client()).deposit(id, request);  // wrong: each delivery deposits again
+ * }</pre>
+ *
+ * <p>A method without a documented exception throws none for valid arguments. The context that a node passes to a consumer implements all methods
+ * that are declared here; their default bodies exist for test doubles.
  */
 public interface EventContext extends EntityClient {
     /** Returns the id of the entity. */
@@ -50,10 +58,19 @@ public interface EventContext extends EntityClient {
      * Returns a client that stores commands and sends them at this time: {@code AuctionClient.of(context.at(endsAt)).close(...)}. They are
      * sent even if all nodes were stopped in the meantime, and take effect exactly once. Their futures fail at once, because there is no
      * reply yet. The receiver decides whether the command still makes sense.
+     *
+     * <p>The client throws an {@link IllegalArgumentException} for a query or an invalid id, and an {@link IllegalStateException} if the code of a
+     * step uses it.
+     *
+     * @throws IllegalArgumentException if the time is too far away for a timer
      */
     EntityClient at(Instant time);
 
-    /** Returns the same as {@link #at(Instant)}, for a time from a message. */
+    /**
+     * Returns the same as {@link #at(Instant)}, for a time from a message.
+     *
+     * @throws IllegalArgumentException if the time is too far away for a timer
+     */
     default EntityClient at(Timestamp time) {
         return at(Instant.ofEpochSecond(time.getSeconds(), time.getNanos()));
     }
@@ -61,10 +78,16 @@ public interface EventContext extends EntityClient {
     /**
      * Returns a client like {@link #at(Instant)} for one command. It replaces the command that this consumer has scheduled under the same
      * name in an earlier event of this entity.
+     *
+     * @throws IllegalArgumentException if the time is too far away for a timer, or the name is too long
      */
     EntityClient at(Instant time, String name);
 
-    /** Returns the same as {@link #at(Instant, String)}, for a time from a message. */
+    /**
+     * Returns the same as {@link #at(Instant, String)}, for a time from a message.
+     *
+     * @throws IllegalArgumentException if the time is too far away for a timer, or the name is too long
+     */
     default EntityClient at(Timestamp time, String name) {
         return at(Instant.ofEpochSecond(time.getSeconds(), time.getNanos()), name);
     }
@@ -74,15 +97,27 @@ public interface EventContext extends EntityClient {
      * replaces or cancels it, or the receiver is deleted. Of the times that pass during an outage, the last one is made up for.
      *
      * @param cron the minute, hour, day of the month, month and day of the week, such as {@code 0 3 * * *}
+     * @throws IllegalArgumentException if the cron expression is invalid, or the name is too long
      */
     default EntityClient every(String cron, ZoneId zone, String name) {
         throw new UnsupportedOperationException("this context has no recurring commands");
     }
 
-    /** Cancels the command that this consumer has scheduled under this name in an earlier event of this entity. */
+    /**
+     * Cancels the command that this consumer has scheduled under this name in an earlier event of this entity.
+     *
+     * @throws IllegalArgumentException if the name is too long
+     * @throws IllegalStateException if the code of a step calls it
+     */
     void cancel(String name);
 
-    /** Returns the state of the entity just after this event; the initial state if the event is its deletion. Blocks while it reads the store. */
+    /**
+     * Returns the state of the entity just after this event; the initial state if the event is its deletion. Blocks while it reads the store.
+     *
+     * <p>If the state cannot be read, the delivery fails, even if the consumer catches the exception.
+     *
+     * @throws IllegalArgumentException if the state of the entity has another type
+     */
     default <S extends Message> S state(Class<S> type) {
         throw new UnsupportedOperationException("this context has no state");
     }
@@ -94,21 +129,41 @@ public interface EventContext extends EntityClient {
      * again if its node fails before the result is recorded, so pass {@link #key} to the other system. It runs on another thread, and must not send,
      * schedule or await anything through this context.
      *
+     * <pre>{@code
+     * context.once("charge", String.class, Retry.times(3), () -> provider.charge(context.key(), cents));  // right
+     * context.once("charge", String.class, Retry.times(3), () -> provider.charge(UUID.randomUUID().toString(), cents));  // wrong: may charge twice
+     * }</pre>
+     *
      * @param name unique among the steps of this event
      * @param type a Protobuf message, a text, number, boolean, enum, time or UUID, a record of such values and of lists and maps of them, or {@link
      *     Void}
      * @throws StepFailed if the last attempt has failed, or the step has thrown this exception
+     * @throws IllegalArgumentException if the name is too long or already used in this event, or the type cannot be stored, or the time limit
+     *     exceeds {@link Retry#TIMEOUT_MAX}
+     * @throws IllegalStateException if the code of a step calls it
+     * @throws NotServing if the delivery of the event has already ended
      */
     default <T> T once(String name, Class<T> type, Retry retry, Callable<T> step) {
         throw new UnsupportedOperationException("this context has no steps");
     }
 
-    /** Runs a step like {@link #once(String, Class, Retry, Callable)}, but does not give up: each failure is one of the event. */
+    /**
+     * Runs a step like {@link #once(String, Class, Retry, Callable)}, but does not give up: each failure is one of the event.
+     *
+     * @throws StepFailed if the step has thrown it
+     * @throws IllegalArgumentException if the name is too long or already used in this event, or the type cannot be stored
+     * @throws IllegalStateException if the code of a step calls it
+     * @throws NotServing if the delivery of the event has already ended
+     */
     default <T> T once(String name, Class<T> type, Callable<T> step) {
         throw new UnsupportedOperationException("this context has no steps");
     }
 
-    /** Returns the number of the attempt, starting at 1. Only the code of a step can call it. */
+    /**
+     * Returns the number of the attempt, starting at 1. Only the code of a step can call it.
+     *
+     * @throws IllegalStateException if other code calls it
+     */
     default int attempt() {
         throw new UnsupportedOperationException("this context has no steps");
     }
@@ -116,6 +171,10 @@ public interface EventContext extends EntityClient {
     /**
      * Marks a change of the code: {@code if (context.isAfter("fraud-check")) ...}. Returns false if an earlier delivery of this event has passed
      * this place without the marker, and so must be repeated as it was. All later deliveries get the same answer. Blocks while it reads the store.
+     *
+     * @throws IllegalArgumentException if the name is too long
+     * @throws IllegalStateException if the code of a step calls it
+     * @throws NotServing if the delivery of the event has already ended
      */
     default boolean isAfter(String change) {
         throw new UnsupportedOperationException("this context has no markers");
@@ -133,6 +192,10 @@ public interface EventContext extends EntityClient {
         throw new UnsupportedOperationException("this context has no lists");
     }
 
-    /** Delays the end of this event until the stage completes. The event is delivered again if the stage fails. */
+    /**
+     * Delays the end of this event until the stage completes. The event is delivered again if the stage fails.
+     *
+     * @throws IllegalStateException if the code of a step calls it
+     */
     void await(CompletionStage<?> work);
 }

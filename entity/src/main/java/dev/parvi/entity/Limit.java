@@ -14,8 +14,6 @@ import java.util.regex.Pattern;
  * process.step("charge", invoice, Retry.forever().limitedBy(PROVIDER.forKey(tenant)), key -> ...);  // right
  * process.step("charge", invoice, Retry.forever().limitedBy(Limit.named(tenant)), key -> ...);      // wrong
  * }</pre>
- *
- * The methods throw {@link IllegalArgumentException} for a value outside of its range.
  */
 public final class Limit {
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
@@ -37,7 +35,11 @@ public final class Limit {
         this.isUrgent = isUrgent;
     }
 
-    /** Returns a limit without numbers. Operators see, set and pause it by this name. */
+    /**
+     * Returns a limit without numbers. Operators see, set and pause it by this name.
+     *
+     * @throws IllegalArgumentException unless the name has up to 63 lower-case letters, digits and hyphens, and begins with a letter
+     */
     public static Limit named(String name) {
         if (!NAME.matcher(name).matches())
             throw new IllegalArgumentException(
@@ -46,20 +48,39 @@ public final class Limit {
         return new Limit(name, 0, 0, Duration.ZERO, "", false);
     }
 
-    /** Returns a limit under which this many attempts run at once. An attempt counts until its code returns, also after its time limit. */
+    /**
+     * Returns a limit under which this many attempts run at once. An attempt counts until its code returns, also after its time limit.
+     *
+     * @throws IllegalArgumentException if the number is not from 1 to 1,000,000
+     */
     public Limit atOnce(int attempts) {
         return new Limit(name, inRange(attempts), starts, period, key, isUrgent);
     }
 
+    /**
+     * Returns a limit under which this many attempts begin in a second.
+     *
+     * @throws IllegalArgumentException if the number is not from 1 to 1,000,000, or this limit already has a rate
+     */
     public Limit perSecond(int attempts) {
         return per(attempts, Duration.ofSeconds(1));
     }
 
+    /**
+     * Returns a limit under which this many attempts begin in a minute.
+     *
+     * @throws IllegalArgumentException if the number is not from 1 to 1,000,000, or this limit already has a rate
+     */
     public Limit perMinute(int attempts) {
         return per(attempts, Duration.ofMinutes(1));
     }
 
-    /** Returns a limit under which this many attempts begin in any such period, evenly spread. A limit has only one rate. */
+    /**
+     * Returns a limit under which this many attempts begin in any such period, evenly spread. A limit has only one rate.
+     *
+     * @throws IllegalArgumentException if the number is not from 1 to 1,000,000, the period is not from 1 ms to a day, or this limit already has a
+     *     rate
+     */
     public Limit per(int attempts, Duration period) {
         if (period.compareTo(Duration.ofMillis(1)) < 0 || period.compareTo(Duration.ofDays(1)) > 0)
             throw new IllegalArgumentException("period: must be from 1 ms to a day, not " + period);

@@ -36,7 +36,11 @@ public final class Retry {
         this.timeout = timeout;
     }
 
-    /** Returns a policy with this number of attempts in all. Each may take 30 seconds. The pause starts at one second, and doubles. */
+    /**
+     * Returns a policy with this number of attempts in all. Each may take 30 seconds. The pause starts at one second, and doubles.
+     *
+     * @throws IllegalArgumentException if the number is not from 1 to 1,000
+     */
     public static Retry times(int attempts) {
         if (attempts < 1 || attempts > ATTEMPTS_MAX)
             throw new IllegalArgumentException("attempts: must be from 1 to " + ATTEMPTS_MAX + ", not " + attempts);
@@ -48,7 +52,11 @@ public final class Retry {
         return new Retry(Integer.MAX_VALUE, Duration.ofSeconds(1), PAUSE_MAX, Duration.ofSeconds(30), null);
     }
 
-    /** Returns a policy whose pause starts at {@code first}, and doubles with each attempt up to {@code longest}. */
+    /**
+     * Returns a policy whose pause starts at {@code first}, and doubles with each attempt up to {@code longest}.
+     *
+     * @throws IllegalArgumentException if {@code first} is negative or longer than {@code longest}, or {@code longest} exceeds {@link #PAUSE_MAX}
+     */
     public Retry pausing(Duration first, Duration longest) {
         if (first.isNegative() || first.compareTo(longest) > 0)
             throw new IllegalArgumentException("first: must be from zero to the longest pause, not " + first);
@@ -58,14 +66,23 @@ public final class Retry {
         return new Retry(attempts, first, longest, timeout, limit);
     }
 
-    /** Returns a policy under which an attempt that takes longer is interrupted, and counts as failed. A process allows up to 7 days, and a consumer 50 seconds. */
+    /**
+     * Returns a policy under which an attempt that takes longer is interrupted, and counts as failed. A process allows up to 7 days, and a consumer
+     * 50 seconds.
+     *
+     * @throws IllegalArgumentException if the time is not from 1 ms to 7 days
+     */
     public Retry within(Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(TIMEOUT_OF_PROCESSES_MAX) > 0)
             throw new IllegalArgumentException("timeout: must be from 1 ms to 7 days, not " + timeout);
         return new Retry(attempts, firstPause, longestPause, timeout, limit);
     }
 
-    /** Returns a policy under which each attempt waits for its turn in a limit. The wait takes no thread, and is not part of the attempt's time. */
+    /**
+     * Returns a policy under which each attempt waits for its turn in a limit. The wait takes no thread, and is not part of the attempt's time.
+     *
+     * @throws IllegalArgumentException if this policy already has a limit of another name
+     */
     public Retry limitedBy(Limit limit) {
         if (this.limit != null && !this.limit.name().equals(limit.name()))
             throw new IllegalArgumentException(

@@ -21,20 +21,57 @@ import java.util.random.RandomGenerator;
  *
  * <p>The function must make the same calls each time that it gets the same outcomes. So it takes the time and random numbers from here, and
  * everything else that may change from a {@link #step}.
+ *
+ * <pre>{@code
+ * process.step("screen", key -> payments.screen(key, buyer));  // right
+ * payments.screen(process.id(), buyer);                        // wrong: each replay calls it again
+ * }</pre>
+ *
+ * <p>A misuse throws no exception that the function can handle. It <em>holds</em> the process: the process stays {@code RUNNING}, no compensation
+ * runs, and it continues when the code is corrected. Parvi stops the function with an {@link Error} at a hold and at a wait, so do not catch {@code
+ * Throwable}, and undo work with {@link #onFailure} instead of {@code finally}. Besides the cases that each method names, these hold the process:
+ *
+ * <ul>
+ *   <li>a replay whose calls differ from the recorded ones;
+ *   <li>a call or wait on another thread, or in the code of a step;
+ *   <li>a step, task, wait, list or marker in the code that {@code all}, {@code forEach} or {@code collect} runs for an item;
+ *   <li>waiting for a query to meet a condition.
+ * </ul>
+ *
+ * <p>A method without a documented exception throws none for valid arguments. The context that Parvi passes to a function implements all methods
+ * that are declared here; their default bodies exist for test doubles.
  */
 public interface ProcessContext extends EntityClient {
+    /** Returns the id of the process. */
     String id();
 
     /** Returns who has started the process; empty if the caller was not authenticated. */
     String principal();
 
-    /** Returns the time at which the process has started, or last continued after a wait or its cancellation. */
+    /**
+     * Returns the time at which the process has started, or last continued after a wait or its cancellation.
+     *
+     * <pre>{@code
+     * var due = process.now().plusSeconds(60);  // right
+     * var due = Instant.now().plusSeconds(60);  // wrong: each replay gets another time
+     * }</pre>
+     */
     Instant now();
 
-    /** Returns numbers that follow from the id, principal and request of {@code Run}, also after a restore. They can be guessed, so create secrets in a step. */
+    /**
+     * Returns numbers that follow from the id, principal and request of {@code Run}, also after a restore. They can be guessed, so create secrets
+     * in a step.
+     *
+     * <p>Drawing a number in a step or on another thread holds the process.
+     */
     RandomGenerator random();
 
-    /** Runs a step until it succeeds or throws {@link dev.parvi.entity.StepFailed}. Its pauses start at one second, and double up to five minutes. */
+    /**
+     * Runs a step until it succeeds or throws {@link dev.parvi.entity.StepFailed}. Its pauses start at one second, and double up to five minutes.
+     *
+     * @throws dev.parvi.entity.StepFailed if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     */
     <T> T step(String name, Class<T> type, Step<T> code);
 
     /**
@@ -42,10 +79,16 @@ public interface ProcessContext extends EntityClient {
      *
      * @param type as for {@link dev.parvi.entity.EventContext#once}
      * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
      */
     <T> T step(String name, Class<T> type, Retry retry, Step<T> code);
 
-    /** Runs a step without a result until it succeeds or throws {@link dev.parvi.entity.StepFailed}. */
+    /**
+     * Runs a step without a result until it succeeds or throws {@link dev.parvi.entity.StepFailed}.
+     *
+     * @throws dev.parvi.entity.StepFailed if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     */
     void step(String name, Action code);
 
     /**
@@ -56,48 +99,89 @@ public interface ProcessContext extends EntityClient {
      * for (var seller : sellers) process.step("payout", seller, key -> provider.pay(key, seller));  // right
      * for (var seller : sellers) process.step("payout", key -> provider.pay(key, seller));          // wrong
      * }</pre>
+     *
+     * @throws dev.parvi.entity.StepFailed if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
      */
     default void step(String name, Comparable<?> input, Action code) {
         step(name, input, void.class, withoutResult(code));
     }
 
-    /** Runs a step without a result for a message. */
+    /**
+     * Runs a step without a result for a message.
+     *
+     * @throws dev.parvi.entity.StepFailed if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     */
     default void step(String name, Message input, Action code) {
         step(name, input, void.class, withoutResult(code));
     }
 
-    /** Runs a step without a result for an input, and registers its undo. */
+    /**
+     * Runs a step without a result for an input, and registers its undo.
+     *
+     * @throws dev.parvi.entity.StepFailed if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     */
     default void step(String name, Object input, Action code, Undo<Void> undo) {
         step(name, input, void.class, withoutResult(code), undo);
     }
 
-    /** Runs a step without a result for an input, with a policy such as a limit or a longer time limit. */
+    /**
+     * Runs a step without a result for an input, with a policy such as a limit or a longer time limit.
+     *
+     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     */
     default void step(String name, Comparable<?> input, Retry retry, Action code) {
         step(name, input, void.class, retry, withoutResult(code));
     }
 
-    /** Runs a step without a result for a message, with a policy. */
+    /**
+     * Runs a step without a result for a message, with a policy.
+     *
+     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     */
     default void step(String name, Message input, Retry retry, Action code) {
         step(name, input, void.class, retry, withoutResult(code));
     }
 
-    /** Runs a step without a result for an input, with a policy, and registers its undo. */
+    /**
+     * Runs a step without a result for an input, with a policy, and registers its undo.
+     *
+     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     */
     default void step(String name, Object input, Retry retry, Action code, Undo<Void> undo) {
         step(name, input, void.class, retry, withoutResult(code), undo);
     }
 
-    /** Runs a step for an input until it succeeds or gives up. */
+    /**
+     * Runs a step for an input until it succeeds or gives up.
+     *
+     * @throws dev.parvi.entity.StepFailed if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     */
     default <T> T step(String name, Object input, Class<T> type, Step<T> code) {
         return step(name, input, type, Retry.forever(), code);
     }
 
-    /** Runs a step for an input until it succeeds or gives up, and registers its undo. */
+    /**
+     * Runs a step for an input until it succeeds or gives up, and registers its undo.
+     *
+     * @throws dev.parvi.entity.StepFailed if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     */
     default <T> T step(String name, Object input, Class<T> type, Step<T> code, Undo<T> undo) {
         return step(name, input, type, Retry.forever(), code, undo);
     }
 
     /**
      * Runs code that calls another system for an input, and records its result.
+     *
+     * <p>The process is held if the input or the result cannot be stored, or if the result has more than 256 KiB. Other exceptions of the code fail
+     * only its attempt.
      *
      * @param input what the step is for: any value that could be a result, or a list of such values. It is part of the step's identity and key
      * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
@@ -114,6 +198,11 @@ public interface ProcessContext extends EntityClient {
      * <pre>{@code
      * process.step("charge", order, key -> provider.charge(key, order), charge -> provider.revoke(charge.key()));
      * }</pre>
+     *
+     * <p>A step with an undo holds the process if a compensation calls it.
+     *
+     * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
+     * @throws dev.parvi.entity.Rejection if the code has thrown it
      */
     default <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code, Undo<T> undo) {
         throw new UnsupportedOperationException("this context has no steps with an undo");
@@ -137,6 +226,8 @@ public interface ProcessContext extends EntityClient {
      * var export = process.startStep("export", month, URI.class, Retry.forever().within(Duration.ofHours(2)), key -> ...);
      * if (process.first(export, ON_STOP).is(export)) publish(export.join());
      * }</pre>
+     *
+     * <p>No form of {@code startStep} throws the failure of its step; {@link Task#join} does. More than 1,000 tasks at once hold the process.
      */
     default <T> Task<T> startStep(String name, Object input, Class<T> type, Retry retry, Step<T> code) {
         throw new UnsupportedOperationException("this context has no tasks");
@@ -154,6 +245,9 @@ public interface ProcessContext extends EntityClient {
      * var wire = process.startChild(() -> WireClient.of(process).run(id, request));    // right
      * var wire = process.startChild(() -> WireClient.of(process).start(id, request));  // wrong: it has no result
      * }</pre>
+     *
+     * <p>{@link Task#join} throws the rejection of the child. The process is held unless the code calls {@code run} of exactly one process and
+     * returns its future, or if it has more than 1,000 tasks at once.
      */
     default <T> Task<T> startChild(Supplier<? extends CompletableFuture<T>> run) {
         throw new UnsupportedOperationException("this context has no tasks");
@@ -163,13 +257,19 @@ public interface ProcessContext extends EntityClient {
      * Records how far the step of this thread has got, for operators and for its next attempt. It does not block, and stores at most one text a second,
      * so an attempt after a crash may get an earlier one.
      *
+     * <p>A call outside of the thread of a step, or a longer text than allowed, holds the process.
+     *
      * @param progress up to 1,000 characters, which {@code Get} shows too
      */
     default void recordProgress(String progress) {
         throw new UnsupportedOperationException("this context has no progress");
     }
 
-    /** Returns what the step of this thread has last {@linkplain #recordProgress recorded}, in any of its attempts. */
+    /**
+     * Returns what the step of this thread has last {@linkplain #recordProgress recorded}, in any of its attempts.
+     *
+     * <p>A call outside of the thread of a step holds the process.
+     */
     default Optional<String> lastProgress() {
         return Optional.empty();
     }
@@ -177,6 +277,8 @@ public interface ProcessContext extends EntityClient {
     /**
      * Sets what {@code Get} and lists show as {@code customStatus}, from the next command, step or wait on. It stays after {@link #continueWith} and
      * after the end. A release may add or move this call without a marker.
+     *
+     * <p>A message of another type or with more than 16 KiB holds the process. So does a call in a visit of {@link #forEach}.
      *
      * @param status the message that the option {@code status} of the process names, with up to 16 KiB
      */
@@ -192,8 +294,17 @@ public interface ProcessContext extends EntityClient {
         };
     }
 
+    /**
+     * Waits for this time without occupying a thread. The wait continues after a restart. If a replay passes another duration, the process is held.
+     *
+     * <pre>{@code
+     * process.sleep(Duration.ofDays(1));  // right
+     * Thread.sleep(86_400_000);           // wrong: the process is held after about a minute
+     * }</pre>
+     */
     void sleep(Duration time);
 
+    /** Waits until this time, like {@link #sleep}. If a replay passes another time, the process is held, so compute it from {@link #now}. */
     void sleepUntil(Instant time);
 
     /**
@@ -204,6 +315,9 @@ public interface ProcessContext extends EntityClient {
      * var first = process.first(ON_UPGRADE, ON_STOP, process.until(due));
      * if (first.value() instanceof Upgrade upgrade) ...
      * }</pre>
+     *
+     * <p>It does not throw the failure of a task; {@link Task#join} does. The process is held if there is no argument, or if a signal or task
+     * belongs to another process.
      */
     default First first(Awaitable... any) {
         throw new UnsupportedOperationException("this context cannot wait for the first of several");
@@ -218,7 +332,11 @@ public interface ProcessContext extends EntityClient {
      * Ends this run of the function as a return does, and begins another one with an empty journal: {@code return process.continueWith(next)}. Signals
      * that wait and callers stay. Compensations and markers do not, and steps get new keys.
      *
+     * <p>The process is held if the request has another type or more than 448 KiB, or if a compensation calls this method.
+     *
      * @param request of the same type as the request of {@code Run}
+     * @throws dev.parvi.entity.StepFailed if a step that it joins has given up; see {@link Task}
+     * @throws dev.parvi.entity.Rejection if a task that it joins was rejected
      */
     default <R> R continueWith(Message request) {
         throw new UnsupportedOperationException("this context cannot continue");
@@ -233,7 +351,15 @@ public interface ProcessContext extends EntityClient {
      * Makes a call for each item, 64 at a time, and returns their results in the order of the items. If a future fails with a rejection, that is
      * thrown after the others of its group have ended, and no further group begins.
      *
+     * <p>The process is held if the code waits for a future, or returns one that does not come from a call through this context.
+     *
+     * <pre>{@code
+     * process.all(ids, id -> AccountClient.of(process).deposit(id, request));                    // right
+     * ids.parallelStream().forEach(id -> AccountClient.blocking(process).deposit(id, request));  // wrong: other threads
+     * }</pre>
+     *
      * @param call uses clients that do not block, such as {@code AccountClient.of(process)}. Callbacks of their futures may register compensations
+     * @throws dev.parvi.entity.Rejection the first one that has failed a future
      */
     <T, R> List<R> all(Collection<T> items, Function<? super T, ? extends CompletableFuture<? extends R>> call);
 
@@ -243,6 +369,11 @@ public interface ProcessContext extends EntityClient {
      * <pre>{@code
      * var quotes = process.all(banks.stream().map(bank -> process.startStep("quote", bank, Long.class, retry, key -> ...)).toList());
      * }</pre>
+     *
+     * <p>A task of another process or replay holds the process.
+     *
+     * @throws dev.parvi.entity.StepFailed if the first task that has failed is a step that has given up or was cancelled
+     * @throws dev.parvi.entity.Rejection if the first task that has failed was rejected
      */
     default <R> List<R> all(List<? extends Task<? extends R>> tasks) {
         throw new UnsupportedOperationException("this context has no tasks");
@@ -252,7 +383,10 @@ public interface ProcessContext extends EntityClient {
      * Visits each entity of a list once, as {@link dev.parvi.entity.EventContext#forEach} does. It counts as one call, because the process does not
      * keep the replies.
      *
+     * <p>A visit that registers a compensation, sets the status or waits for a process holds the process.
+     *
      * @param visit only sends commands and queries. A replay skips it, so it must not change variables: use {@link #collect}
+     * @throws dev.parvi.entity.Rejection after all visits, if it has failed the future of a visit
      */
     void forEach(ListQuery list, Function<String, ? extends CompletableFuture<?>> visit);
 
@@ -276,7 +410,18 @@ public interface ProcessContext extends EntityClient {
         throw new UnsupportedOperationException("this context cannot collect");
     }
 
-    /** Registers code that runs if the process ends with a rejection or is cancelled. The last one runs first. It may do all that the function may, except register another. */
+    /**
+     * Registers code that runs if the process ends with a rejection or is cancelled. The last one runs first. It may do all that the function may,
+     * except register another.
+     *
+     * <p>If a compensation throws, even a rejection, the process is held. Calling this method in a compensation or in a visit of {@link #forEach}
+     * holds the process too.
+     *
+     * <pre>{@code
+     * process.onFailure(() -> accounts.deposit(from, refund));                  // right
+     * try { process.sleep(time); } finally { accounts.deposit(from, refund); }  // wrong: it runs at each wait
+     * }</pre>
+     */
     void onFailure(Runnable compensation);
 
     /**

@@ -111,7 +111,12 @@ public final class ParviNode implements AutoCloseable {
         node.close();
     }
 
-    /** Collects the code and the settings of a node. Not thread-safe. It may start several nodes. */
+    /**
+     * Collects the code and the settings of a node. Not thread-safe. It may start several nodes.
+     *
+     * <p>Its methods throw a {@link NullPointerException} for a null entity, consumer, handler, file or value. Settings, files and types are
+     * checked only by {@link #start}.
+     */
     public static final class Builder {
         private final List<Entity<?, ?>> entities = new ArrayList<>();
         private final List<EventConsumer<?>> consumers = new ArrayList<>();
@@ -134,12 +139,20 @@ public final class ParviNode implements AutoCloseable {
             return this;
         }
 
-        /** Adds a {@code RecordHandler} for the topics in {@code parvi.kafka.in} whose {@code handler} names its class or a superclass. */
+        /**
+         * Adds a {@code RecordHandler} for the topics in {@code parvi.kafka.in} whose {@code handler} names its class or a superclass.
+         *
+         * @throws IllegalArgumentException if a handler of the same class was already added
+         */
         public Builder handler(Object handler) {
             return handler(handler.getClass().getName(), handler);
         }
 
-        /** Adds a {@code RecordHandler}, which may be a lambda, for the topics in {@code parvi.kafka.in} whose {@code handler} is this name. */
+        /**
+         * Adds a {@code RecordHandler}, which may be a lambda, for the topics in {@code parvi.kafka.in} whose {@code handler} is this name.
+         *
+         * @throws IllegalArgumentException if a handler already has this name
+         */
         public Builder handler(String name, Object handler) {
             if (handlers.putIfAbsent(name, Objects.requireNonNull(handler, "handler")) != null)
                 throw new IllegalArgumentException("Two handlers are called " + name);

@@ -57,25 +57,48 @@ public record ClientOptions(
         this(nodes, timeout, connectTimeout, silenceMax, headers, null);
     }
 
-    /** Creates options with these nodes and the defaults: 10 seconds for a call, 2 for a connection, and 40 without data on a stream. */
+    /**
+     * Creates options with these nodes and the defaults: 10 seconds for a call, 2 for a connection, and 40 without data on a stream.
+     *
+     * @throws IllegalArgumentException if there is no node, or a URL is not an {@code http} or {@code https} URL with a host
+     */
     public static ClientOptions of(URI... nodes) {
         return new ClientOptions(
                 List.of(nodes), Duration.ofSeconds(10), Duration.ofSeconds(2), Duration.ofSeconds(40), Map.of());
     }
 
+    /**
+     * Sets the default timeout of a call.
+     *
+     * @throws IllegalArgumentException if the time is zero or negative
+     */
     public ClientOptions withTimeout(Duration other) {
         return new ClientOptions(nodes, other, connectTimeout, silenceMax, headers, tls);
     }
 
+    /**
+     * Sets the time limit for a connection.
+     *
+     * @throws IllegalArgumentException if the time is zero or negative
+     */
     public ClientOptions withConnectTimeout(Duration other) {
         return new ClientOptions(nodes, timeout, other, silenceMax, headers, tls);
     }
 
+    /**
+     * Sets the maximum time without data on a stream.
+     *
+     * @throws IllegalArgumentException if the time is zero or negative
+     */
     public ClientOptions withSilenceMax(Duration other) {
         return new ClientOptions(nodes, timeout, connectTimeout, other, headers, tls);
     }
 
-    /** Adds a header, such as {@code Authorization}. */
+    /**
+     * Adds a header, such as {@code Authorization}.
+     *
+     * @throws IllegalArgumentException if the header is invalid or restricted, or calls set it themselves, such as {@code Idempotency-Key}
+     */
     public ClientOptions withHeader(String name, String value) {
         var more = new HashMap<>(headers);
         more.put(name, value);

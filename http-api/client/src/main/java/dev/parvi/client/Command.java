@@ -8,6 +8,16 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A command that changes an entity. It is created with an idempotency key, so it takes effect at most once, however often this object is
  * sent and however many attempts that needs. To make a second deposit, create a second command.
+ *
+ * <pre>{@code
+ * var command = alice.deposit(request);
+ * try {
+ *     command.send();
+ * } catch (OutcomeUnknownException unknown) {
+ *     command.send();                 // right: the same key
+ *     alice.deposit(request).send();  // wrong: a new key, so it may deposit twice
+ * }
+ * }</pre>
  */
 public final class Command<R extends Message> {
     private final Call<R> call;
@@ -16,7 +26,11 @@ public final class Command<R extends Message> {
         this.call = call;
     }
 
-    /** Sets the idempotency key, for example one that was stored before: 1 to 256 printable ASCII characters. */
+    /**
+     * Sets the idempotency key, for example one that was stored before: 1 to 256 printable ASCII characters.
+     *
+     * @throws IllegalArgumentException if the key is blank, too long, or has other characters
+     */
     public Command<R> withKey(String key) {
         return new Command<>(call.withKey(key));
     }
@@ -24,12 +38,18 @@ public final class Command<R extends Message> {
     /**
      * Sets the expected revision of the entity, 0 if it has no events yet. At another revision, the command is rejected as {@code
      * revision-mismatch}.
+     *
+     * @throws IllegalArgumentException if the revision is negative
      */
     public Command<R> ifRevision(long revision) {
         return new Command<>(call.ifRevision(revision));
     }
 
-    /** Sets the timeout, including all attempts. */
+    /**
+     * Sets the timeout, including all attempts.
+     *
+     * @throws IllegalArgumentException if the timeout is zero or negative
+     */
     public Command<R> within(Duration timeout) {
         return new Command<>(call.within(timeout));
     }
@@ -46,8 +66,11 @@ public final class Command<R extends Message> {
     /**
      * Sends the command, with retries if necessary, and waits for the reply. Its events are stored then.
      *
-     * <p>Throws {@link RejectedException} or {@link NotServingException} if nothing was stored, and {@link OutcomeUnknownException} if the
-     * outcome is unknown or the thread is interrupted.
+     * @throws RejectedException if the command was rejected; nothing was stored
+     * @throws NotServingException if no node has served the command; nothing was stored
+     * @throws OutcomeUnknownException if the outcome is unknown, or the thread is interrupted
+     * @throws StillWaitingException if the command is {@code Run}, and its process still runs after the timeout
+     * @throws IllegalStateException if the client is closed
      */
     public Reply<R> send() {
         return call.send();
@@ -56,6 +79,8 @@ public final class Command<R extends Message> {
     /**
      * Sends the command. The future fails with the exceptions of {@link #send}. Cancelling it ends all attempts and leaves the outcome
      * unknown.
+     *
+     * @throws IllegalStateException if the client is closed
      */
     public CompletableFuture<Reply<R>> sendAsync() {
         return call.sendAsync();

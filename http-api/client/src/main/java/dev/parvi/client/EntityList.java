@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 /**
  * A list of entities of a type, by indexed fields of their states. Immutable; each method that adds something returns a new list.
  *
+ * <p>Only the node checks names and values: {@link Query#send} throws a {@link RejectedException} if they are invalid.
+ *
  * @param <R> the replies that the entities have, see {@link #with}
  */
 public final class EntityList<R extends Message> {
@@ -37,6 +39,7 @@ public final class EntityList<R extends Message> {
      * @param condition the name of a field, such as {@code seller}, or of a range, such as {@code endsAt.before}: {@code from}, {@code
      *     after}, {@code to}, {@code before} or {@code startsWith}
      * @param values texts, numbers, booleans, enum constants or {@link java.time.Instant}s. The field has one of them; a range has one
+     * @throws IllegalArgumentException if there is no value
      */
     public EntityList<R> where(String condition, Object... values) {
         if (values.length == 0) throw new IllegalArgumentException("values: must not be empty");

@@ -60,7 +60,11 @@ public final class ParviClient implements AutoCloseable {
         this.http = builder.build();
     }
 
-    /** Creates a client for these nodes, such as {@code http://127.0.0.1:8080}. It connects on the first call. */
+    /**
+     * Creates a client for these nodes, such as {@code http://127.0.0.1:8080}. It connects on the first call.
+     *
+     * @throws IllegalArgumentException if there is no node, or a URL is not an {@code http} or {@code https} URL with a host
+     */
     public static ParviClient connect(URI... nodes) {
         return connect(ClientOptions.of(nodes));
     }
@@ -82,6 +86,7 @@ public final class ParviClient implements AutoCloseable {
      * Creates a command for an entity.
      *
      * @param method the rpc's name in kebab-case, as in URLs
+     * @throws IllegalArgumentException if the type, id or method is empty or contains an unpaired surrogate
      */
     public <R extends Message> Command<R> command(
             String type, String id, String method, Message request, R replyPrototype) {
@@ -92,18 +97,27 @@ public final class ParviClient implements AutoCloseable {
      * Creates a query for an entity.
      *
      * @param method the rpc's name in kebab-case, as in URLs
+     * @throws IllegalArgumentException if the type, id or method is empty or contains an unpaired surrogate
      */
     public <R extends Message> Query<R> query(
             String type, String id, String method, Message request, R replyPrototype) {
         return new Query<>(call(type, id, method, request, replyPrototype));
     }
 
-    /** Creates a command with a custom path. Throws an {@link IllegalArgumentException} if the request does not match the path. */
+    /**
+     * Creates a command with a custom path.
+     *
+     * @throws IllegalArgumentException if the request does not match the path, or the id is empty or contains an unpaired surrogate
+     */
     public <R extends Message> Command<R> command(Path path, String id, Message request, R replyPrototype) {
         return new Command<>(path.call(this, id, request, replyPrototype).withKey(newKey()));
     }
 
-    /** Creates a query with a custom path. Throws an {@link IllegalArgumentException} if the request does not match the path. */
+    /**
+     * Creates a query with a custom path.
+     *
+     * @throws IllegalArgumentException if the request does not match the path, or the id is empty or contains an unpaired surrogate
+     */
     public <R extends Message> Query<R> query(Path path, String id, Message request, R replyPrototype) {
         return new Query<>(path.call(this, id, request, replyPrototype));
     }
@@ -113,7 +127,11 @@ public final class ParviClient implements AutoCloseable {
         return run.withoutWaiting();
     }
 
-    /** Creates a command that deletes an entity permanently, if its type allows that. Later requests are rejected as {@code deleted}. */
+    /**
+     * Creates a command that deletes an entity permanently, if its type allows that. Later requests are rejected as {@code deleted}.
+     *
+     * @throws IllegalArgumentException if the type or id is empty or contains an unpaired surrogate
+     */
     public Command<Empty> deletion(String type, String id) {
         var path = "/" + encoded("type", type) + "/" + encoded("id", id);
         var nothing = Empty.getDefaultInstance();
@@ -132,7 +150,11 @@ public final class ParviClient implements AutoCloseable {
                 .withKey(newKey()));
     }
 
-    /** Creates a query for the outcome of the command with this idempotency key. */
+    /**
+     * Creates a query for the outcome of the command with this idempotency key.
+     *
+     * @throws IllegalArgumentException if the type, id or key is empty or contains an unpaired surrogate
+     */
     public Query<Outcome> outcome(String type, String id, String key) {
         var path = path(type, id, "commands") + "/" + encoded("key", key);
         return new Query<>(get(path, answer -> Outcome.of(NodeJson.object(answer.body())), Outcome.NOTHING));
@@ -142,6 +164,8 @@ public final class ParviClient implements AutoCloseable {
      * Returns the events of an entity after a revision, including future ones. Each subscriber receives every event once and in order. The
      * stream reconnects automatically after failures. It ends with an error if an event is missing or the nodes refuse the request. It
      * never completes, so cancel the subscription when it is no longer needed.
+     *
+     * @throws IllegalArgumentException if the revision is negative, or the type or id is empty or contains an unpaired surrogate
      */
     public <E extends Message> Flow.Publisher<Event<E>> events(
             String type, String id, long afterRevision, E eventPrototype) {
@@ -156,6 +180,7 @@ public final class ParviClient implements AutoCloseable {
      * not empty, to resume from there.
      *
      * @param cursor the cursor of an earlier event or of {@link #changesEnd}; empty for all events
+     * @throws IllegalArgumentException if the cursor is {@code now}, or the type is empty or contains an unpaired surrogate
      */
     public <E extends Message> Flow.Publisher<Event<E>> changes(String type, String cursor, E eventPrototype) {
         if (cursor.equals("now"))
@@ -165,13 +190,21 @@ public final class ParviClient implements AutoCloseable {
                 EventSubscription.start(this, new Position.InFeed<>(path, eventPrototype, cursor), subscriber);
     }
 
-    /** Creates a query for the cursor after all current events of a type. */
+    /**
+     * Creates a query for the cursor after all current events of a type.
+     *
+     * @throws IllegalArgumentException if the type is empty or contains an unpaired surrogate
+     */
     public Query<String> changesEnd(String type) {
         var path = "/" + encoded("type", type) + "/events?cursor=now&limit=1";
         return new Query<>(get(path, answer -> NodeJson.text(NodeJson.object(answer.body()), "next"), null));
     }
 
-    /** Returns a list of all entities of a type, to which conditions can be added. Sends no request. */
+    /**
+     * Returns a list of all entities of a type, to which conditions can be added. Sends no request.
+     *
+     * @throws IllegalArgumentException if the type is empty or contains an unpaired surrogate
+     */
     public EntityList<Empty> list(String type) {
         return new EntityList<>(this, "/" + encoded("type", type), List.of(), Empty.getDefaultInstance());
     }

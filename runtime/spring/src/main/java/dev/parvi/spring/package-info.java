@@ -1,12 +1,18 @@
 /**
- * Runs a {@link dev.parvi.node.ParviNode} inside an application of Spring Boot. Start with {@link
- * dev.parvi.spring.ParviAutoConfiguration}.
+ * Runs a {@link dev.parvi.node.ParviNode} inside an application of Spring Boot. Annotate each entity, process and consumer with {@code @Component},
+ * and inject the generated clients into your beans:
  *
- * <p>The node is not a bean. {@code NodeLifecycle} starts it after all beans exist, and clients only refer to that class. Any bean may
- * therefore depend on a client, including the consumers that the node needs.
+ * <pre>{@code
+ * ShopController(CheckoutClient checkouts) {
+ *     this.checkouts = checkouts;
+ * }
+ * }</pre>
  *
- * <p>One jar serves Boot 4 and 3.5. They differ in the packages of health indicators and of Jackson, so each of these has two small
- * adapters, and only the one whose library is present is loaded.
+ * <p>The node is not a bean, and starts after all beans exist. Any bean may therefore depend on a client, including the consumers that the node
+ * needs. In a consumer or process, send commands through its context instead: the commands of an injected client are repeated with each delivery.
+ *
+ * <p>One jar serves Boot 4 and 3.5. They differ in the packages of health indicators and of Jackson, so each of these has two small adapters, and
+ * only the one whose library is present is loaded.
  */
 @NullMarked
 package dev.parvi.spring;
