@@ -68,7 +68,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Kamon's agent, which is not part of the class path. -->
+            <!-- Kamon's agent for KamonAgentIT. It is not part of the class path. -->
             <id>agent</id>
             <phase>package</phase>
             <goals><goal>copy</goal></goals>

@@ -28,17 +28,13 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         subcommands = {
             CassandraBench.class,
-            StreamBench.class,
             ConsumerBench.class,
             ListBench.class,
             SlowBench.class,
             OverloadBench.class,
-            AgentBench.class,
-            SecurityBench.class,
             GrowthBench.class,
             RetentionBench.class,
             ProcessBench.class,
-            ClientBench.class,
             BackupBench.class,
             ClusterBench.class,
             PeersBench.class

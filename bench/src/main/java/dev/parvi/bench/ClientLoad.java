@@ -69,7 +69,7 @@ record ClientLoad(String name, ParviClient client, List<ProcessHandle> servers) 
     }
 
     /** Repeats a call, this many at a time. It completes with false if it has failed. */
-    static WrkRun.Result run(int calls, Duration time, Supplier<CompletableFuture<Boolean>> call) {
+    private static WrkRun.Result run(int calls, Duration time, Supplier<CompletableFuture<Boolean>> call) {
         var begun = System.nanoTime();
         var times = new ConcurrentLinkedQueue<Long>();
         var failures = new AtomicLong();

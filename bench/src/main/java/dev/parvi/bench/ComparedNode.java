@@ -12,21 +12,12 @@ final class ComparedNode implements AutoCloseable {
 
     private final String name;
     private final MeasuredNode node;
-    private final String url;
-    private final List<String> headers;
     private final List<WrkRun.Result> results = new ArrayList<>();
     private Duration used = Duration.ZERO;
 
     ComparedNode(String name, MeasuredNode node) {
-        this(name, node, node.url(), List.of());
-    }
-
-    /** @param headers of each request, in the form {@code name: value} */
-    ComparedNode(String name, MeasuredNode node, String url, List<String> headers) {
         this.name = name;
         this.node = node;
-        this.url = url;
-        this.headers = List.copyOf(headers);
     }
 
     /** Warms up all nodes, then measures each of them this many times. */
@@ -38,7 +29,7 @@ final class ComparedNode implements AutoCloseable {
 
     private void run(WrkRun load, Duration time) {
         var before = node.processorTime();
-        var result = load.run(url, Kind.COMMAND.request(), CONNECTIONS, KEYS, "k", time, headers);
+        var result = load.run(node.url(), Kind.COMMAND.request(), CONNECTIONS, KEYS, "k", time, List.of());
         used = used.plus(node.processorTime().minus(before));
         if (result.requests() == 0) throw new IllegalStateException(name + ": no response within " + time);
         results.add(result);

@@ -134,18 +134,6 @@ final class MeasuredNode implements AutoCloseable {
         }
     }
 
-    /** Returns the resident memory of the process. */
-    long residentBytes() {
-        try {
-            var status = Files.readString(Path.of("/proc", "" + node.pid(), "status"));
-            var resident = Pattern.compile("VmRSS:\\s*(\\d+) kB").matcher(status);
-            if (!resident.find()) throw new IllegalStateException("the system does not provide the memory of the node");
-            return Long.parseLong(resident.group(1)) * 1_024;
-        } catch (IOException failure) {
-            throw new UncheckedIOException("the memory of the node cannot be read", failure);
-        }
-    }
-
     /** Returns the CPU time of all threads of the node so far. */
     Duration processorTime() {
         return ProcessorTime.of(node.pid());
