@@ -22,7 +22,7 @@ jobs:
         jdk: [17, 25]
     env:
       SCRIPT: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && '.ci/run' || '.ci/long' }}
-      # The runner's own JDKs share a folder, where tests find the other one: Cassandra needs 17, and one benchmark 25.
+      # The runner's own JDKs share a folder, where tests find the other one: Cassandra needs 17, and one test 25.
       JAVA_HOME: /usr/lib/jvm/temurin-${{ matrix.jdk }}-jdk-amd64
     steps:
       - uses: actions/checkout@v5
