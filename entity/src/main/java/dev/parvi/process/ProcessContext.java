@@ -70,7 +70,7 @@ public interface ProcessContext extends EntityClient {
      * Runs a step until it succeeds or throws {@link dev.parvi.entity.StepFailed}. Its pauses start at one second, and double up to five minutes.
      *
      * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     <T> T step(String name, Class<T> type, Step<T> code);
 
@@ -79,7 +79,7 @@ public interface ProcessContext extends EntityClient {
      *
      * @param type as for {@link dev.parvi.entity.EventContext#once}
      * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     <T> T step(String name, Class<T> type, Retry retry, Step<T> code);
 
@@ -87,7 +87,7 @@ public interface ProcessContext extends EntityClient {
      * Runs a step without a result until it succeeds or throws {@link dev.parvi.entity.StepFailed}.
      *
      * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     void step(String name, Action code);
 
@@ -101,7 +101,7 @@ public interface ProcessContext extends EntityClient {
      * }</pre>
      *
      * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     default void step(String name, Comparable<?> input, Action code) {
         step(name, input, void.class, withoutResult(code));
@@ -111,7 +111,7 @@ public interface ProcessContext extends EntityClient {
      * Runs a step without a result for a message.
      *
      * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     default void step(String name, Message input, Action code) {
         step(name, input, void.class, withoutResult(code));
@@ -121,7 +121,7 @@ public interface ProcessContext extends EntityClient {
      * Runs a step without a result for an input, and registers its undo.
      *
      * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     default void step(String name, Object input, Action code, Undo<Void> undo) {
         step(name, input, void.class, withoutResult(code), undo);
@@ -131,7 +131,7 @@ public interface ProcessContext extends EntityClient {
      * Runs a step without a result for an input, with a policy such as a limit or a longer time limit.
      *
      * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     default void step(String name, Comparable<?> input, Retry retry, Action code) {
         step(name, input, void.class, retry, withoutResult(code));
@@ -141,7 +141,7 @@ public interface ProcessContext extends EntityClient {
      * Runs a step without a result for a message, with a policy.
      *
      * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     default void step(String name, Message input, Retry retry, Action code) {
         step(name, input, void.class, retry, withoutResult(code));
@@ -151,7 +151,7 @@ public interface ProcessContext extends EntityClient {
      * Runs a step without a result for an input, with a policy, and registers its undo.
      *
      * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     default void step(String name, Object input, Retry retry, Action code, Undo<Void> undo) {
         step(name, input, void.class, retry, withoutResult(code), undo);
@@ -161,7 +161,7 @@ public interface ProcessContext extends EntityClient {
      * Runs a step for an input until it succeeds or gives up.
      *
      * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     default <T> T step(String name, Object input, Class<T> type, Step<T> code) {
         return step(name, input, type, Retry.forever(), code);
@@ -171,7 +171,7 @@ public interface ProcessContext extends EntityClient {
      * Runs a step for an input until it succeeds or gives up, and registers its undo.
      *
      * @throws dev.parvi.entity.StepFailed if the code has thrown it
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     default <T> T step(String name, Object input, Class<T> type, Step<T> code, Undo<T> undo) {
         return step(name, input, type, Retry.forever(), code, undo);
@@ -185,7 +185,7 @@ public interface ProcessContext extends EntityClient {
      *
      * @param input what the step is for: any value that could be a result, or a list of such values. It is part of the step's identity and key
      * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     default <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code) {
         throw new UnsupportedOperationException("this context has no steps with an input");
@@ -202,7 +202,7 @@ public interface ProcessContext extends EntityClient {
      * <p>A step with an undo holds the process if a compensation calls it.
      *
      * @throws dev.parvi.entity.StepFailed if the last attempt has failed, or the code has thrown this exception
-     * @throws dev.parvi.entity.Rejection if the code has thrown it
+     * @throws dev.parvi.entity.Rejection if the code has thrown one that is not reserved for Parvi
      */
     default <T> T step(String name, Object input, Class<T> type, Retry retry, Step<T> code, Undo<T> undo) {
         throw new UnsupportedOperationException("this context has no steps with an undo");
@@ -419,7 +419,7 @@ public interface ProcessContext extends EntityClient {
      *
      * <pre>{@code
      * process.onFailure(() -> accounts.deposit(from, refund));                  // right
-     * try { process.sleep(time); } finally { accounts.deposit(from, refund); }  // wrong: it runs at each wait
+     * try { process.sleep(time); } finally { accounts.deposit(from, refund); }  // wrong: refunds on success, not on cancellation
      * }</pre>
      */
     void onFailure(Runnable compensation);

@@ -66,7 +66,7 @@ public final class Command<R extends Message> {
     /**
      * Sends the command, with retries if necessary, and waits for the reply. Its events are stored then.
      *
-     * @throws RejectedException if the command was rejected; nothing was stored
+     * @throws RejectedException if the command was rejected, and nothing was stored; for {@code Run}, also if its process has ended with a rejection
      * @throws NotServingException if no node has served the command; nothing was stored
      * @throws OutcomeUnknownException if the outcome is unknown, or the thread is interrupted
      * @throws StillWaitingException if the command is {@code Run}, and its process still runs after the timeout
