@@ -53,11 +53,21 @@ final class SharedFeedIT {
         if (own != null) own.close();
     }
 
-    /** Opens the connections of all readers, because each new one discards the list. */
     @BeforeEach
-    void begin() {
+    void begin() throws SQLException {
         client.append(TYPE + "first", 0, "w", "one");
-        for (var n = 0; n < 4; n++) get(store.head(TYPE + "first"));
+        connectBothReaders(store);
+    }
+
+    /** Each new connection discards the list, and the second one is opened in the background. Two reads that wait at once prove that it is open. */
+    private void connectBothReaders(EventStore opened) throws SQLException {
+        try (var blocker = open()) {
+            execute(blocker, "LOCK TABLE entity");
+            var reads = List.of(opened.head(TYPE + "first"), opened.head(TYPE + "first"));
+            awaitWaiting(2);
+            blocker.rollback();
+            reads.forEach(StoreClient::get);
+        }
     }
 
     @AfterEach
@@ -71,6 +81,7 @@ final class SharedFeedIT {
         store.close();
         var before = examinedRows();
         try (var counted = EventStore.open(config)) {
+            connectBothReaders(counted);
             var end = get(counted.feedEnd());
             var readers = IntStream.range(0, Slices.COUNT)
                     .mapToObj(slice -> new FeedReader(counted, new Slices(slice, slice), TYPE, end, 500))
