@@ -1,5 +1,14 @@
 package dev.parvi.core.fingerprint;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import org.objectweb.asm.ConstantDynamic;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.Label;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.util.Textifier;
+import org.objectweb.asm.util.TraceMethodVisitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -216,6 +225,40 @@ class FingerprintTest {
     void a_new_release_of_parvi_does_not_change_the_fingerprint() {
         assertThat(HexFormat.of().formatHex(Fingerprint.of(new Ledger()).toByteArray()))
                 .isEqualTo("07d206148ab3736eeac063e79de3d9a8");
+    }
+
+    /** The fingerprint is a digest of ASM's text. The entity above lacks most kinds of instructions. */
+    @Test
+    void asm_writes_each_kind_of_instruction_as_in_earlier_releases() {
+        var printer = new Textifier();
+        var code = new TraceMethodVisitor(printer);
+        var start = new Label();
+        var end = new Label();
+        var handle = new Handle(Opcodes.H_INVOKESTATIC, "a/B", "c", "()V", true);
+        var type = org.objectweb.asm.Type.getObjectType("a/B");
+        code.visitAnnotation("La/B;", true).visitEnd();
+        code.visitTryCatchBlock(start, end, end, "a/B");
+        code.visitLabel(start);
+        code.visitInsn(Opcodes.LADD);
+        code.visitIntInsn(Opcodes.NEWARRAY, Opcodes.T_LONG);
+        code.visitVarInsn(Opcodes.ALOAD, 1);
+        code.visitTypeInsn(Opcodes.NEW, "a/B");
+        code.visitFieldInsn(Opcodes.GETFIELD, "a/B", "c", "J");
+        code.visitMethodInsn(Opcodes.INVOKEINTERFACE, "a/B", "c", "()V", true);
+        code.visitInvokeDynamicInsn("c", "()V", handle, handle, type, "\n", 1L);
+        code.visitJumpInsn(Opcodes.IFEQ, end);
+        for (var constant : List.of(1, 2L, 0.5f, 0.25, "\"\u00e9", type, handle, new ConstantDynamic("c", "J", handle, 1)))
+            code.visitLdcInsn(constant);
+        code.visitIincInsn(1, -1);
+        code.visitTableSwitchInsn(1, 1, end, start);
+        code.visitLookupSwitchInsn(end, new int[] {7}, new Label[] {start});
+        code.visitMultiANewArrayInsn("[[J", 2);
+        code.visitLabel(end);
+        code.visitMaxs(2, 3);
+        var text = new StringWriter();
+        printer.print(new PrintWriter(text, true));
+
+        assertThat(text.toString().hashCode()).as(text.toString()).isEqualTo(-457821317);
     }
 
     @Test
