@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.parvi</groupId>
     <artifactId>parvi-bom</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>maven/bom/pom.xml</relativePath>
   </parent>
   <artifactId>parvi</artifactId>
@@ -67,21 +67,21 @@
     <protovalidate.version>1.3.0</protovalidate.version>
     <cel.version>0.14.0</cel.version>
     <nimbus.version>10.10</nimbus.version>
-    <cassandra.driver.version>4.19.2</cassandra.driver.version>
+    <cassandra.driver.version>4.19.4</cassandra.driver.version>
     <!-- Newer than the driver's own. -->
-    <netty.version>4.1.136.Final</netty.version>
+    <netty.version>4.1.141.Final</netty.version>
     <vertx.version>4.5.24</vertx.version>
     <dbos.version>1.1.0-m6</dbos.version>
     <restate.version>2.4.0</restate.version>
     <cassandra.version>5.0.9</cassandra.version>
     <kafka.version>4.4.0</kafka.version>
-    <asm.version>9.7.1</asm.version>
+    <asm.version>9.11.1</asm.version>
     <!-- Older than 3.51.3 loses committed pages; SqliteSchema refuses it. -->
     <sqlite.version>3.53.4.0</sqlite.version>
     <postgresql.version>42.7.14</postgresql.version>
     <flyway.version>13.12.1</flyway.version>
     <aws.version>2.59.7</aws.version>
-    <jackson.version>2.20.1</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <!-- Newer than that of protobuf-java-util. -->
     <gson.version>2.13.2</gson.version>
     <swagger.ui.version>5.34.1</swagger.ui.version>
@@ -99,8 +99,8 @@
     <opentelemetry.proto.version>1.11.0-alpha</opentelemetry.proto.version>
     <config.version>1.4.5</config.version>
     <jna.version>5.19.1</jna.version>
-    <logback.version>1.5.21</logback.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <logback.version>1.6.8</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
 
@@ -421,6 +421,26 @@
     </pluginManagement>
 
     <plugins>
+      <plugin>
+        <!-- Writes the version into the pom that is installed or published. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <executions>
+          <execution>
+            <id>version</id>
+            <phase>prepare-package</phase>
+            <goals><goal>flatten</goal></goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <flattenedPomFilename>published-pom.xml</flattenedPomFilename>
+              <keepCommentsInPom>true</keepCommentsInPom>
+              <updatePomFile>true</updatePomFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${plugin.enforcer}</version>

@@ -5,12 +5,16 @@
   <parent>
     <groupId>dev.parvi</groupId>
     <artifactId>parvi</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>parvi-samples</artifactId>
   <name>Parvi: samples</name>
   <description>One entity for each idea.</description>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
 
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-entity</artifactId></dependency>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.parvi</groupId>
     <artifactId>parvi</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>parvi-client</artifactId>

@@ -7,7 +7,7 @@
        import it get nothing of Parvi's build. -->
   <groupId>dev.parvi</groupId>
   <artifactId>parvi-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Parvi: bom</name>
   <description>The versions of Parvi's artifacts, to import into dependencyManagement.</description>
@@ -33,8 +33,10 @@
   </scm>
 
   <properties>
-    <parvi.version>0.1.0-SNAPSHOT</parvi.version>
-    <!-- The address of the public repository. Maven Central requires it. -->
+    <!-- The version of Parvi. ./release builds with another one. -->
+    <revision>0.1.0-SNAPSHOT</revision>
+    <parvi.version>${revision}</parvi.version>
+    <!-- The address of the public repository, which Maven Central requires. ./release fills it in. -->
     <parvi.url/>
   </properties>
 
@@ -61,6 +63,27 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Writes the version into the pom that is installed or published. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>version</id>
+            <phase>prepare-package</phase>
+            <goals><goal>flatten</goal></goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <flattenedPomFilename>published-pom.xml</flattenedPomFilename>
+              <keepCommentsInPom>true</keepCommentsInPom>
+              <updatePomFile>true</updatePomFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- Lets `./mvnw spotless:apply` skip this project. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -72,54 +95,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Its name is not `release`, because projects with parvi-parent inherit it. -->
-      <id>parvi-release</id>
-      <properties>
-        <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
-            <executions>
-              <execution>
-                <id>sources</id>
-                <goals><goal>jar-no-fork</goal></goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.12.0</version>
-            <configuration>
-              <detectJavaApiLink>false</detectJavaApiLink>
-              <doclint>all,-missing</doclint>
-              <quiet>true</quiet>
-            </configuration>
-            <executions>
-              <execution>
-                <id>javadoc</id>
-                <goals><goal>jar</goal></goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-gpg-plugin</artifactId>
-            <version>3.2.8</version>
-            <executions>
-              <execution>
-                <id>signatures</id>
-                <phase>verify</phase>
-                <goals><goal>sign</goal></goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

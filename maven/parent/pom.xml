@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.parvi</groupId>
     <artifactId>parvi-bom</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../bom/pom.xml</relativePath>
   </parent>
   <artifactId>parvi-parent</artifactId>
@@ -66,6 +66,27 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <!-- Writes the version into the pom that is installed or published. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>version</id>
+            <phase>prepare-package</phase>
+            <goals><goal>flatten</goal></goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <flattenedPomFilename>published-pom.xml</flattenedPomFilename>
+              <keepCommentsInPom>true</keepCommentsInPom>
+              <updatePomFile>true</updatePomFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- Lets `./mvnw spotless:apply` skip this project. -->
         <groupId>com.diffplug.spotless</groupId>
@@ -196,7 +217,7 @@
             </executions>
             <dependencies>
               <dependency><groupId>dev.parvi</groupId><artifactId>parvi-protobuf</artifactId><version>${parvi.version}</version></dependency>
-              <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-tree</artifactId><version>9.7.1</version></dependency>
+              <dependency><groupId>org.ow2.asm</groupId><artifactId>asm-tree</artifactId><version>9.11.1</version></dependency>
             </dependencies>
           </plugin>
           <plugin>

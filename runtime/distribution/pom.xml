@@ -5,13 +5,17 @@
   <parent>
     <groupId>dev.parvi</groupId>
     <artifactId>parvi</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>parvi-distribution</artifactId>
   <packaging>pom</packaging>
   <name>Parvi: distribution</name>
   <description>The parvi command with its libraries and the samples, for machines with a JDK.</description>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
 
   <dependencies>
     <dependency><groupId>dev.parvi</groupId><artifactId>parvi-command</artifactId></dependency>

@@ -11,7 +11,7 @@
   </parent>
   <groupId>dev.parvi</groupId>
   <artifactId>parvi-samples-spring</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0-SNAPSHOT</version>
   <name>Parvi: samples/spring</name>
   <description>A ticket shop with Spring Boot and Spring Security.</description>
 

@@ -38,8 +38,8 @@ class CheckoutIT {
         assertThat(succeeds("./parvi --help"))
                 .contains("] command", "Usage: parvi")
                 .doesNotContain("] samples", "] kafka", "] testkit/drill", "preparing a faster start");
-        var lib = checkout().resolve("runtime/distribution/target/distribution/parvi-0.1.0-SNAPSHOT/lib");
-        var node = lib.resolve("parvi-runtime-0.1.0-SNAPSHOT.jar");
+        var lib = checkout().resolve("runtime/distribution/target/distribution/parvi-" + REPOSITORY.version() + "/lib");
+        var node = lib.resolve("parvi-runtime-" + REPOSITORY.version() + ".jar");
         var built = Files.getLastModifiedTime(node);
 
         assertThat(succeeds("./parvi openapi"))

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT) // Maven takes as long as all other tests of this module.
 class FirstServiceDocTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
-    private static final String VERSION = "0.1.0-SNAPSHOT";
     private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(parvi[\\w-]*)</artifactId>");
     private static final Pattern ADDRESS = Pattern.compile("clients +(http://\\S+)");
     private static final String TESTED = "Tests run: 5, Failures: 0, Errors: 0, Skipped: 0";
@@ -130,15 +129,17 @@ class FirstServiceDocTest {
 
     /** Does what {@code mvnw install} does, with the jars of this build, and leaves the user's own repository alone. */
     static Path install(Path artifacts) throws IOException {
+        var version = REPOSITORY.version();
         for (var file : REPOSITORY.files()) {
             if (!file.path().matches("(?:.*/)?pom\\.xml")) continue;
             var name = ARTIFACT.matcher(file.text().replaceFirst("(?s)<parent>.*</parent>", ""));
             if (!name.find()) continue;
             var pom = REPOSITORY.root().resolve(file.path());
-            var base = name.group(1) + "-" + VERSION;
+            var base = name.group(1) + "-" + version;
             var built = Objects.requireNonNull(pom.getParent()).resolve("target");
-            var target = Files.createDirectories(artifacts.resolve("dev/parvi/" + name.group(1) + "/" + VERSION));
-            Files.copy(pom, target.resolve(base + ".pom"));
+            if (!Files.exists(built.resolve("published-pom.xml"))) continue;
+            var target = Files.createDirectories(artifacts.resolve("dev/parvi/" + name.group(1) + "/" + version));
+            Files.copy(built.resolve("published-pom.xml"), target.resolve(base + ".pom"));
             for (var jar : List.of(base + ".jar", base + "-all.jar"))
                 if (Files.exists(built.resolve(jar))) Files.copy(built.resolve(jar), target.resolve(jar));
         }

@@ -26,6 +26,10 @@ record Repository(Path root, List<SourceFile> files) {
                         .toList());
     }
 
+    String version() {
+        return file("maven/bom/pom.xml").text().replaceFirst("(?s).*<revision>(.*)</revision>.*", "$1");
+    }
+
     boolean has(String path) {
         return files.stream().anyMatch(file -> file.path().equals(path));
     }

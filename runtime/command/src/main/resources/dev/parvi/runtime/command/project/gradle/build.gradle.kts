@@ -10,7 +10,7 @@ val parviVersion = "@version@"
 val parviTools = "dev.parvi:parvi-protobuf:$parviVersion:all@jar"
 
 repositories {
-    // Until Parvi is released, its installation puts the artifacts there.
+    // The installation of Parvi puts its artifacts there.
     mavenLocal { content { includeGroup("dev.parvi") } }
     mavenCentral()
 }
