@@ -38,7 +38,10 @@ final class SharedFeedIT {
     private static @Nullable PostgresServer own;
 
     private final PostgresServer server = server();
-    private final Config config = Stores.emptied(server, "shared_feed", "postgres.readers = 2");
+
+    /** A second writer would connect in the background, and be counted among the sessions that wait for a lock. */
+    private final Config config = Stores.emptied(server, "shared_feed", "postgres { readers = 2, writers = 1 }");
+
     private final EventStore store = EventStore.open(config);
     private final StoreClient client = new StoreClient(store);
 
