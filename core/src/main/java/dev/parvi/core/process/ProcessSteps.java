@@ -2,9 +2,9 @@ package dev.parvi.core.process;
 
 import com.google.protobuf.ByteString;
 import dev.parvi.core.limits.LimitRules;
-import dev.parvi.entity.ResultValues;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
+import dev.parvi.entity.results.ResultValues;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.process.StepOutcome;
 import dev.parvi.process.journal.Calls;

@@ -3,7 +3,7 @@ package dev.parvi.core.process;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Value;
 import dev.parvi.core.positions.Withheld;
-import dev.parvi.entity.ResultValues;
+import dev.parvi.entity.results.ResultValues;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.ProcessCall;
 import java.util.Objects;

@@ -6,7 +6,7 @@ import dev.parvi.core.delivery.Consequence;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.entity.Origin;
-import dev.parvi.entity.ResultValues;
+import dev.parvi.entity.results.ResultValues;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.Rejection;
-import dev.parvi.entity.ResultValues;
+import dev.parvi.entity.results.ResultValues;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;

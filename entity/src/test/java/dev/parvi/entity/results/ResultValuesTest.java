@@ -1,4 +1,4 @@
-package dev.parvi.entity;
+package dev.parvi.entity.results;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.Value;
+import dev.parvi.entity.Amount;
+import dev.parvi.entity.Total;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;

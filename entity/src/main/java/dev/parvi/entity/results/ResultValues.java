@@ -1,4 +1,4 @@
-package dev.parvi.entity;
+package dev.parvi.entity.results;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.NullValue;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.Value;
+import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.util.StoredShape;
 import dev.parvi.protobuf.schema.EventSchemas;
 import dev.parvi.protobuf.schema.StoredNames;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the results of steps to their stored form and back. A scalar is stored as its text, a record by the names of its components, a map as
- * a list of keys and values, and a message as its name and bytes. The code that reads a value chooses its type. Not for applications.
+ * a list of keys and values, and a message as its name and bytes. The code that reads a value chooses its type.
  *
  * <p>Several types have the same form, so a value also has notes: its kind, the {@link StoredShape} of a message, and the name of a record of a
  * sealed interface. Notes are unknown fields of {@link Value}, which earlier releases neither write nor read. The elements of a collection are

@@ -1,4 +1,4 @@
-package dev.parvi.entity;
+package dev.parvi.entity.results;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
