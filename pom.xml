@@ -500,6 +500,7 @@
               <detectOfflineLinks>false</detectOfflineLinks>
               <doclint>none</doclint>
               <quiet>true</quiet>
+              <!-- What PublicApiTest lists as offered. The engine classes and members among these files have the tag @hidden. -->
               <sourceFileIncludes>
                 <sourceFileInclude>dev/parvi/entity/*.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/process/*.java</sourceFileInclude>
@@ -508,6 +509,18 @@
                 <sourceFileInclude>dev/parvi/spring/*.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/testkit/*.java</sourceFileInclude>
                 <sourceFileInclude>dev/parvi/testkit/cluster/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/testkit/history/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/testkit/cassandra/Cassandra.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/persistence/cassandra/server/CassandraOptions.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/persistence/cassandra/server/CassandraServers.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/persistence/pekkojournal/JournalMapping.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/persistence/pekkojournal/JournalEvent.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/kafka/RecordHandler.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/runtime/command/Parvi.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/protobuf/EntityGenerator.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/protobuf/OptionsProto.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/persistence/EventStore.java</sourceFileInclude>
+                <sourceFileInclude>dev/parvi/persistence/DamagedRecord.java</sourceFileInclude>
               </sourceFileIncludes>
             </configuration>
             <executions>

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A completed append is durable: it survives {@code kill -9} and power loss. The exception of a failed one says what is known: after
  * {@link dev.parvi.entity.NotServing} nothing was stored, after {@link dev.parvi.entity.OutcomeUnknown} the events may have been stored.
  * All methods return at once. Futures complete on the store's own threads, so run slow work on another executor.
+ *
+ * @hidden Applications use only the feed, whose types are nested here.
  */
 public interface EventStore extends EventLog, SnapshotLog, EntityListing, ChangeFeed, StoreHealth, AutoCloseable {
 
@@ -90,6 +92,7 @@ public interface EventStore extends EventLog, SnapshotLog, EntityListing, Change
      *
      * @param key the key for {@link #find}; empty for none. It is not part of the record: a retry is recognised by the record's bytes
      * @param entries all entries in indexes that the entity has after this event; null if they do not change
+     * @hidden
      */
     record Record(ByteString bytes, String key, @Nullable Set<ListEntry> entries) {
         /** Creates an event that does not change indexes. */
@@ -108,7 +111,11 @@ public interface EventStore extends EventLog, SnapshotLog, EntityListing, Change
 
     /** One stored event. */
     record StoredEvent(String entity, long revision, String writer, ByteString record) {
-        /** Returns a record that stores this event elsewhere with the same key. */
+        /**
+         * Returns a record that stores this event elsewhere with the same key.
+         *
+         * @hidden
+         */
         public Record toRecord() {
             return new Record(record, StoredEvents.keyOf(StoredEvents.require(this)));
         }
@@ -184,6 +191,8 @@ public interface EventStore extends EventLog, SnapshotLog, EntityListing, Change
     /**
      * Adds a kind of store from another module. Implementations are public classes with a constructor without parameters, found by {@link
      * java.util.ServiceLoader}. An application needs only the libraries of the stores that it uses.
+     *
+     * @hidden
      */
     interface Provider {
         /** Returns the start of the URLs of this kind, including the colon, such as {@code cassandra:}. */

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,16 +37,14 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the public classes with those of the last release, using japicmp. CONTRIBUTING.md describes how to renew the baseline. */
 class PublicApiTest {
+    private static final Repository REPOSITORY = Repository.ofThisBuild();
     private static final Path RELEASED = Path.of("src", "test", "resources", "public-api.jar");
     private static final Path CURRENT = Path.of("target", "public-api.jar");
 
     /** Patterns of the classes that the manual offers, with the types in their signatures. Each includes the nested classes. */
     private static final List<String> OFFERED = List.of(
             "entity.*",
-            "process.DurableProcess",
-            "process.ProcessContext",
-            "process.ProcessEntity",
-            "process.StepOutcome",
+            "process.*",
             "client.*",
             "node.*",
             "spring.*",
@@ -69,7 +68,28 @@ class PublicApiTest {
             "persistence.EventStore$LostCursor",
             "persistence.DamagedRecord");
 
-    /** Classes in offered packages that are public only for other packages of Parvi. */
+    /** The offered top-level classes that are newer than the baseline. */
+    private static final List<String> ADDED = List.of(
+            "entity.Limit",
+            "entity.RetryAfter",
+            "process.Awaitable",
+            "process.First",
+            "process.StepOutcome",
+            "process.Task");
+
+    /** Classes of the engine that releases have offered, or that generated code extends. They are compared, but the Javadoc hides them. */
+    private static final List<String> RELEASED_ENGINE = List.of(
+            "entity.CommandPipeline",
+            "entity.JsonCheck",
+            "entity.KeySpelling",
+            "entity.MessageBytes",
+            "entity.UnknownEnumValue",
+            "process.ProcessEntity");
+
+    /**
+     * Classes in offered packages that are public only for other packages of Parvi. They are not compared, and the Javadoc hides them. Those in
+     * {@code entity} stay because {@code CommandPipeline} or {@code EntityCommand} uses them: a move needs a cycle of packages, or breaks a signature.
+     */
     private static final List<String> INTERNAL = List.of(
             "entity.ErasedReply",
             "entity.InnerQueries",
@@ -77,7 +97,6 @@ class PublicApiTest {
             "entity.Origin",
             "entity.OutcomeRecords",
             "entity.OwnEvents",
-            "entity.ResultValues",
             "spring.StoppedApplication");
 
     /** Only Parvi has called these methods. Their classes are offered because generated code extends them. */
@@ -109,6 +128,38 @@ class PublicApiTest {
         assertThat(OFFERED).allMatch(pattern -> names.stream().anyMatch(matcher(pattern)));
     }
 
+    /** Move a new class of the engine to an internal package. List a new class for applications in {@link #ADDED}. */
+    @Test
+    void no_class_is_offered_by_accident() throws IOException {
+        try (var released = new JarFile(RELEASED.toFile())) {
+            assertThat(visible(IS_OFFERED)
+                            .filter(JavaClass::isTopLevelClass)
+                            .filter(type -> released.getEntry(pathOf(type, ".class")) == null)
+                            .map(type -> type.getName().substring("dev.parvi.".length())))
+                    .containsExactlyInAnyOrderElementsOf(ADDED);
+        }
+    }
+
+    /** Each nested class needs its own tag: javadoc lists it even if the enclosing class is hidden. */
+    @Test
+    void the_javadoc_hides_exactly_the_classes_of_the_engine() {
+        assertThat(visible(anyOf(OFFERED)).filter(PublicApiTest::isHidden))
+                .containsExactlyInAnyOrderElementsOf(
+                        visible(anyOf(INTERNAL).or(anyOf(RELEASED_ENGINE))).toList());
+    }
+
+    @Test
+    void the_javadoc_includes_the_files_of_all_offered_classes() {
+        var included = Pattern.compile("<sourceFileInclude>dev/parvi/(.+)\\.java<")
+                .matcher(REPOSITORY.file("pom.xml").text())
+                .results()
+                .map(match -> match.group(1).replace('/', '.'));
+        assertThat(included)
+                .hasSameElementsAs(OFFERED.stream()
+                        .map(pattern -> pattern.replaceFirst("\\$.*", ""))
+                        .toList());
+    }
+
     /** The store is not compared as a whole. A method that it inherits links like one that it declares. */
     @Test
     void the_store_has_the_feed_of_the_last_release() {
@@ -132,6 +183,24 @@ class PublicApiTest {
         var broken = Path.of("target", "broken-api.jar");
         pack(ProductClasses.ALL.getPackage("dev.parvi.client").getClasses(), broken);
         assertThat(breaks(RELEASED, broken)).containsPattern("REMOVED CLASS: .* dev.parvi.entity.Entity ");
+    }
+
+    private static Stream<JavaClass> visible(Predicate<String> byName) {
+        return ProductClasses.ALL.stream().filter(type -> byName.test(type.getName()) && isVisible(type));
+    }
+
+    private static String pathOf(JavaClass type, String extension) {
+        return type.getName().replace('.', '/') + extension;
+    }
+
+    /** Returns whether the comment of the class has the tag {@code hidden}. */
+    private static boolean isHidden(JavaClass type) {
+        var source = "/src/main/java/" + pathOf(type, "").replaceFirst("\\$.*", "") + ".java";
+        var declaration = Pattern.compile(
+                "@hidden[^*]*\\*/[\\w\\s@]*\\b(class|enum|interface|record) " + type.getSimpleName() + "\\b");
+        return REPOSITORY.files().stream()
+                .anyMatch(file -> file.path().endsWith(source)
+                        && declaration.matcher(file.text()).find());
     }
 
     private static Predicate<String> anyOf(List<String> patterns) {
@@ -193,7 +262,7 @@ class PublicApiTest {
         try (var jar = new JarOutputStream(Files.newOutputStream(file))) {
             for (var type : classes) {
                 if (!IS_OFFERED.test(type.getName()) || !isVisible(type)) continue;
-                jar.putNextEntry(new JarEntry(type.getName().replace('.', '/') + ".class"));
+                jar.putNextEntry(new JarEntry(pathOf(type, ".class")));
                 try (var bytes = type.getSource().orElseThrow().getUri().toURL().openStream()) {
                     bytes.transferTo(jar);
                 }

@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * the state does not depend on whether the events before one are still stored.
  *
  * <p>Commands, outcomes and the entity's code have {@linkplain Generations shown} revisions. All others here are places in the store.
+ *
+ * @hidden Not for new applications. Earlier releases have offered it, so it must stay compatible.
  */
 public final class CommandPipeline<S extends Message, E extends Message> {
     private static final String TOMBSTONE = Tombstone.getDescriptor().getFullName();
@@ -459,6 +461,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
      * @param state the initial state, if the entity is deleted
      * @param replyBytesMax the maximum size of a reply in binary form
      * @param generation that of the last event
+     * @hidden
      */
     public record Version<S extends Message, E extends Message>(
             Entity<S, E> entity,
@@ -591,12 +594,20 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         }
     }
 
-    /** The result of a decision, as data. */
+    /**
+     * The result of a decision, as data.
+     *
+     * @hidden
+     */
     public sealed interface Decision {
         /** Calls the function for the type of this decision and returns its result. */
         <T> T fold(Function<Answer, T> onAnswer, Function<Append, T> onAppend);
 
-        /** Report this outcome as soon as all earlier appends are stored, because it was decided on a state that includes them. */
+        /**
+         * Report this outcome as soon as all earlier appends are stored, because it was decided on a state that includes them.
+         *
+         * @hidden
+         */
         record Answer(CommandOutcome outcome) implements Decision {
             @Override
             public <T> T fold(Function<Answer, T> onAnswer, Function<Append, T> onAppend) {
@@ -604,7 +615,11 @@ public final class CommandPipeline<S extends Message, E extends Message> {
             }
         }
 
-        /** Store these events atomically, and report the outcome only after that. */
+        /**
+         * Store these events atomically, and report the outcome only after that.
+         *
+         * @hidden
+         */
         record Append(List<EventRecord> events, CommandOutcome.Completed outcome) implements Decision {
             @Override
             public <T> T fold(Function<Answer, T> onAnswer, Function<Append, T> onAppend) {
@@ -619,6 +634,7 @@ public final class CommandPipeline<S extends Message, E extends Message> {
      * @param outcomesMax the maximum number of outcomes, at least 2; each needs about 200 bytes plus its reply
      * @param outcomeAgeMax the maximum age of the older half of the outcomes
      * @param replyBytesMax the maximum size of a reply in binary form
+     * @hidden
      */
     public record Limits(int outcomesMax, Duration outcomeAgeMax, int replyBytesMax) {
         private static final int REPLY_BYTES_MAX = 1 << 20;
@@ -636,7 +652,11 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         }
     }
 
-    /** Provides outcomes that are no longer in memory, as long as the journal contains their events. */
+    /**
+     * Provides outcomes that are no longer in memory, as long as the journal contains their events.
+     *
+     * @hidden
+     */
     public interface Archive {
         /**
          * Returns the outcome of a client's command with this key, in either {@linkplain KeySpelling spelling}. Fails with {@link NotServing} if
@@ -667,7 +687,11 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         }
     }
 
-    /** Thrown if this release cannot read the events of an entity. The message contains the revision and the reason. */
+    /**
+     * Thrown if this release cannot read the events of an entity. The message contains the revision and the reason.
+     *
+     * @hidden
+     */
     public static final class Unreplayable extends RuntimeException {
         Unreplayable(String message, @Nullable Throwable cause) {
             super(message, cause);

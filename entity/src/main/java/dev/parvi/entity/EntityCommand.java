@@ -7,9 +7,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A command or query for an entity.
+ * A command or query for an entity. Generated clients create it. Parvi sets {@code origin}, {@code keyTime}, {@code causeKey} and {@code step}:
+ * applications use a constructor without them.
  *
- * @param idempotencyKey identifies the command for retries: commands with the same key, in either {@linkplain KeySpelling spelling}, get
+ * @param idempotencyKey identifies the command for retries: commands with the same key, with or without surrounding quotes, get
  *     the same outcome. Empty for queries, and for commands that are never retried
  * @param keyIsFresh true if the key was generated for this attempt. Avoids the search for an earlier outcome
  * @param expectedRevision the revision at which the entity must be, or {@link #ANY_REVISION}
@@ -23,7 +24,7 @@ import java.util.List;
  * @param roles those of the principal
  * @param causeKey names the events of a consumer's command in place of the idempotency key, which differs if a restore has lost the cause and
  *     that is repeated. Empty for other commands
- * @param step what a consumer records about the command, if the receiver stores that with the outcome. Applications leave it empty
+ * @param step what a consumer records about the command, if the receiver stores that with the outcome
  */
 public record EntityCommand(
         EntityType<?, ?> type,
@@ -59,7 +60,13 @@ public record EntityCommand(
     @Deprecated
     public static final String MADE_KEY_PREFIX = GENERATED_KEY_PREFIX;
 
-    /** Creates a command without a step. */
+    /**
+     * Creates a command without a step.
+     *
+     * @deprecated use {@link #withCauseKey}
+     * @hidden
+     */
+    @Deprecated
     public EntityCommand(
             EntityType<?, ?> type,
             String id,
@@ -95,7 +102,11 @@ public record EntityCommand(
                 ByteString.EMPTY);
     }
 
-    /** Creates a command whose events are named by its idempotency key. */
+    /**
+     * Creates a command whose events are named by its idempotency key.
+     *
+     * @hidden
+     */
     public EntityCommand(
             EntityType<?, ?> type,
             String id,
@@ -126,10 +137,15 @@ public record EntityCommand(
                 origin,
                 keyTime,
                 roles,
-                "");
+                "",
+                ByteString.EMPTY);
     }
 
-    /** Creates a command without roles, and without a time beside its key. */
+    /**
+     * Creates a command without roles, and without a time beside its key.
+     *
+     * @hidden
+     */
     public EntityCommand(
             EntityType<?, ?> type,
             String id,
@@ -237,10 +253,12 @@ public record EntityCommand(
         return copy(idempotencyKey, keyIsFresh, deadline, trace, time, origin, keyTime, roles);
     }
 
+    /** @hidden */
     public EntityCommand withOrigin(Origin sender) {
         return copy(idempotencyKey, keyIsFresh, deadline, trace, notBefore, sender, keyTime, roles);
     }
 
+    /** @hidden */
     public EntityCommand withKeyTime(Instant time) {
         return copy(idempotencyKey, keyIsFresh, deadline, trace, notBefore, origin, time, roles);
     }
@@ -249,10 +267,12 @@ public record EntityCommand(
         return copy(idempotencyKey, keyIsFresh, deadline, trace, notBefore, origin, keyTime, ofPrincipal);
     }
 
+    /** @hidden */
     public EntityCommand withCauseKey(String key) {
         return copy(key, step);
     }
 
+    /** @hidden */
     public EntityCommand withStep(ByteString carried) {
         return copy(causeKey, carried);
     }
@@ -283,7 +303,11 @@ public record EntityCommand(
                 .withRoles(roles);
     }
 
-    /** Returns whether the receiver stores the outcome even if it has no events. A consumer asks that of a query by giving it a key. */
+    /**
+     * Returns whether the receiver stores the outcome even if it has no events. A consumer asks that of a query by giving it a key.
+     *
+     * @hidden
+     */
     public boolean hasFinalOutcome() {
         return origin.hasFinalOutcomes() && !(method.isQuery() && idempotencyKey.isEmpty());
     }

@@ -2,7 +2,11 @@ package dev.parvi.entity;
 
 import java.util.Optional;
 
-/** A reply that was removed with the data of its entity, and is empty now. Its outcome has a mark in place of a revision. Used by Parvi. */
+/**
+ * A reply that was removed with the data of its entity, and is empty now. Its outcome has a mark in place of a revision.
+ *
+ * @hidden Not for applications.
+ */
 public enum ErasedReply {
     /** The sender may not have had the reply. */
     UNSEEN(-1),

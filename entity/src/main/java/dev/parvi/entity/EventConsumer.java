@@ -54,7 +54,11 @@ public abstract class EventConsumer<E extends Message> {
      */
     protected void startedFromState(EventContext context) throws Exception {}
 
-    /** Delivers an event of {@link #type}, or one of Parvi's own, such as the {@link Tombstone} of a deleted entity. Called by Parvi. */
+    /**
+     * Delivers an event of {@link #type}, or one of Parvi's own, such as the {@link Tombstone} of a deleted entity. Called by Parvi.
+     *
+     * @hidden
+     */
     public final void deliver(Message event, EventContext context) throws Exception {
         try (var ignored = ContextLoader.of(getClass())) {
             if (event instanceof Tombstone) deleted(context);

@@ -12,7 +12,9 @@ import java.util.function.Function;
 
 /**
  * Asks an entity for its state and for the outcome of a query at one revision, so that an access rule can decide on that state. A rejection of
- * the query then has a revision too. Used by Parvi; not for applications.
+ * the query then has a revision too.
+ *
+ * @hidden Not for applications.
  */
 public final class InnerQueries {
     private static final System.Logger LOG = System.getLogger(InnerQueries.class.getName());
@@ -25,6 +27,7 @@ public final class InnerQueries {
      * @param state the initial one if it was not asked for
      * @param outcome that of the query
      * @param dependsOnContext whether another caller or a later time may get another outcome at this revision
+     * @hidden
      */
     public record Read(long revision, Message state, CommandOutcome outcome, boolean dependsOnContext) {}
 

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * values are rejected. Stored values are removed from what readers get, and reported separately.
  *
  * <p>Which fields can contain such a value is determined once per message type. Most types have none, so their messages are not searched.
+ *
+ * @hidden Not for new applications. Earlier releases have offered it, so it must stay compatible.
  */
 public final class JsonCheck {
     private static final int FIRST = 1;
@@ -195,6 +197,7 @@ public final class JsonCheck {
      * @param field the path of the value, such as {@code items[2].price}, with names as in the {@code .proto} file; empty for the message
      *     itself
      * @param reason the reason, without the value
+     * @hidden
      */
     public record Fault(String field, String reason) {
         private Fault inside(String parent) {

@@ -5,6 +5,8 @@ package dev.parvi.entity;
  * same command. Keys are stored and sent between nodes in the spelling of the client, because earlier releases compare them literally.
  *
  * <p>A key that contains a quote or a backslash has only one spelling, because escapes are not interpreted.
+ *
+ * @hidden Not for new applications. Earlier releases have offered it, so it must stay compatible.
  */
 public final class KeySpelling {
     private KeySpelling() {}

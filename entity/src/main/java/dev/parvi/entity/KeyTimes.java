@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 /**
  * The times of idempotency keys. An entity refuses an unknown key if it has removed the outcome of a key with the same or a later time. A
  * client's key has a time if it is a UUID of version 7 (RFC 9562), or begins with the key of a webhook. Any other key leaves a digest.
+ *
+ * @hidden Not for applications. Generated clients call {@link #newKey(Instant)}.
  */
 public final class KeyTimes {
     /** The time of a key that has none. */

@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
  * The sender of a command. Clients have other idempotency keys than consumers, timers and connectors, even if the texts are the same.
  *
  * @param name empty for a client, and {@link EventContext#key} for the commands that follow from an event
+ * @hidden Not for applications. Released constructors of {@link EntityCommand} have it as a parameter.
  */
 public record Origin(String name) {
     public static final Origin CLIENT = new Origin("");
@@ -59,7 +60,11 @@ public record Origin(String name) {
         return outcome.hasOrigin() ? new Origin(outcome.getOrigin()) : ofEarlierRelease(outcome.getIdempotencyKey());
     }
 
-    /** The kinds of sender. Each has its own keys, and its own time up to which they are removed. */
+    /**
+     * The kinds of sender. Each has its own keys, and its own time up to which they are removed.
+     *
+     * @hidden
+     */
     public enum Sender {
         CLIENT,
         /** Also its timers. */
@@ -91,7 +96,10 @@ public record Origin(String name) {
                 : Optional.empty();
     }
 
-    /** @param revision as clients see it */
+    /**
+     * @param revision as clients see it
+     * @hidden
+     */
     public record Event(String consumer, long revision, String entity) {}
 
     /** Returns whether the commands follow from a record of another system. */

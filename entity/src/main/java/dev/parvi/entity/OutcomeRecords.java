@@ -9,7 +9,11 @@ import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.StoredRejection;
 import java.time.Instant;
 
-/** Converts outcomes to their stored form and back. Used by Parvi; not for applications. */
+/**
+ * Converts outcomes to their stored form and back.
+ *
+ * @hidden Not for applications.
+ */
 public final class OutcomeRecords {
 
     /** The message of {@link Rejection.Code#KEY_EXPIRED}. */

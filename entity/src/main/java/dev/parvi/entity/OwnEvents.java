@@ -11,7 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The events that Parvi stores in the history of an entity, beside those of its code. Used by Parvi; not for applications. */
+/**
+ * The events that Parvi stores in the history of an entity, beside those of its code.
+ *
+ * @hidden Not for applications.
+ */
 public final class OwnEvents {
     private static final Map<String, Message> BY_TYPE = Stream.<Message>of(
                     Tombstone.getDefaultInstance(), IdleEntity.getDefaultInstance(), Expiry.getDefaultInstance())

@@ -39,7 +39,11 @@ public abstract class DurableProcess<Q extends Message, R extends Message> exten
         return true;
     }
 
-    /** Generated classes call it. */
+    /**
+     * Generated classes call it.
+     *
+     * @hidden
+     */
     protected static <M extends Message> Optional<M> awaitSignal(
             ProcessContext process, String rpc, M prototype, Duration timeout) {
         return ((SignalSource) process).awaitSignal(rpc, prototype, timeout);
@@ -54,7 +58,11 @@ public abstract class DurableProcess<Q extends Message, R extends Message> exten
     @Override
     protected final void startedFromState(EventContext context) {}
 
-    /** Calls the function of a process. Called by Parvi. */
+    /**
+     * Calls the function of a process. Called by Parvi.
+     *
+     * @hidden
+     */
     @SuppressWarnings("unchecked")
     public static Message runFunction(DurableProcess<?, ?> process, Message request, ProcessContext context)
             throws Exception {

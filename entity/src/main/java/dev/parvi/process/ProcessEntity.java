@@ -37,7 +37,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Stores a process. The generator writes its subclasses. Not for applications. */
+/**
+ * Stores a process.
+ *
+ * @hidden Not for applications. Generated classes extend it.
+ */
 public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
     private ProcessOwner owner = ProcessOwner.IDLE;
 

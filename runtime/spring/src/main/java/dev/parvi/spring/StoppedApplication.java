@@ -25,10 +25,12 @@ import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The beans of an application that is not started, for commands such as {@code parvi verify}. Not for applications.
+ * The beans of an application that is not started, for commands such as {@code parvi verify}.
  *
  * <p>Like Boot's processing ahead of time, it runs {@code main} until the context is prepared, and reads the definitions of the beans. A bean is
  * created only when it is needed. No node, server, message listener, runner or scheduled method starts.
+ *
+ * @hidden Not for applications. The command {@code parvi}, also that of an earlier release, loads it by this name.
  */
 public final class StoppedApplication implements ApplicationBeans {
     /** The log is that of the command. The database belongs to the release in use, so nothing may migrate it. */
