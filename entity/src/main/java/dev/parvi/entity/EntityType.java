@@ -215,7 +215,11 @@ public final class EntityType<S extends Message, E extends Message> {
         return eventNames;
     }
 
-    /** Returns the indexes by which entities can be listed. */
+    /**
+     * Returns the indexes by which entities can be listed.
+     *
+     * @hidden
+     */
     public List<ListIndex> indexes() {
         return indexes;
     }
@@ -242,7 +246,11 @@ public final class EntityType<S extends Message, E extends Message> {
         return isDeletable ? Optional.of(DELETION_METHOD) : Optional.empty();
     }
 
-    /** Returns the options {@code keep} and {@code expire_after}. */
+    /**
+     * Returns the options {@code keep} and {@code expire_after}.
+     *
+     * @hidden
+     */
     public Retention retention() {
         return retention;
     }

@@ -26,7 +26,11 @@ public abstract class DurableProcess<Q extends Message, R extends Message> exten
      */
     protected abstract R run(Q request, ProcessContext process) throws Exception;
 
-    /** Returns the entity that stores the processes of this type. */
+    /**
+     * Returns the entity that stores the processes of this type.
+     *
+     * @hidden
+     */
     public abstract ProcessEntity entity();
 
     @Override

@@ -126,7 +126,11 @@ public final class Parvi {
         }
     }
 
-    /** Returns the settings of the node that {@code parvi run} would start with these arguments. Used to start a node in another way. */
+    /**
+     * Returns the settings of the node that {@code parvi run} would start with these arguments. Used to start a node in another way.
+     *
+     * @hidden
+     */
     public static ConfigLayers settingsOfRun(List<String> arguments) {
         return new ConfigLayers(RunCommand.layers(arguments));
     }
