@@ -133,7 +133,7 @@ class PublicApiTest {
     void no_class_is_offered_by_accident() throws IOException {
         try (var released = new JarFile(RELEASED.toFile())) {
             assertThat(visible(IS_OFFERED)
-                            .filter(JavaClass::isTopLevelClass)
+                            .filter(type -> type.isTopLevelClass() && sourceOf(type).isPresent())
                             .filter(type -> released.getEntry(pathOf(type, ".class")) == null)
                             .map(type -> type.getName().substring("dev.parvi.".length())))
                     .containsExactlyInAnyOrderElementsOf(ADDED);
@@ -193,14 +193,21 @@ class PublicApiTest {
         return type.getName().replace('.', '/') + extension;
     }
 
+    /** Returns nothing for generated classes and classes of tests. */
+    private static Optional<SourceFile> sourceOf(JavaClass type) {
+        var path = "/src/main/java/" + pathOf(type, "").replaceFirst("\\$.*", "") + ".java";
+        return REPOSITORY.files().stream()
+                .filter(file -> file.path().endsWith(path))
+                .findFirst();
+    }
+
     /** Returns whether the comment of the class has the tag {@code hidden}. */
     private static boolean isHidden(JavaClass type) {
-        var source = "/src/main/java/" + pathOf(type, "").replaceFirst("\\$.*", "") + ".java";
         var declaration = Pattern.compile(
                 "@hidden[^*]*\\*/[\\w\\s@]*\\b(class|enum|interface|record) " + type.getSimpleName() + "\\b");
-        return REPOSITORY.files().stream()
-                .anyMatch(file -> file.path().endsWith(source)
-                        && declaration.matcher(file.text()).find());
+        return sourceOf(type)
+                .filter(file -> declaration.matcher(file.text()).find())
+                .isPresent();
     }
 
     private static Predicate<String> anyOf(List<String> patterns) {
