@@ -36,7 +36,7 @@ record CassandraSettings(
         int breakerFailures,
         Duration breakerPause,
         int liveEntitiesMax,
-        ListSlices.Growth indexGrowth) {
+        Growth indexGrowth) {
     private static final String PATH = "parvi.persistence.cassandra";
     private static final String LIVE_ENTITIES = "parvi.sharding.live-entities-max";
     private static final String TEST_GROWTH = "parvi-test.index-growth";
@@ -89,10 +89,10 @@ record CassandraSettings(
                 read(config, "breaker.pause", Config::getDuration),
                 liveEntitiesMax(config),
                 config.hasPath(TEST_GROWTH)
-                        ? new ListSlices.Growth(
+                        ? new Growth(
                                 config.getInt(TEST_GROWTH + ".entries-max"),
                                 config.getDuration(TEST_GROWTH + ".interval"))
-                        : ListSlices.Growth.USUAL);
+                        : Growth.USUAL);
     }
 
     private static int liveEntitiesMax(Config config) {
@@ -153,6 +153,15 @@ record CassandraSettings(
         public String toString() {
             return enabled ? "TLS " + truststore : "no TLS";
         }
+    }
+
+    /**
+     * When an index is spread over more partitions. All nodes must have the same interval, so only tests change these numbers.
+     *
+     * @param entriesMax the entries that a partition gets at each width
+     */
+    record Growth(int entriesMax, Duration interval) {
+        static final Growth USUAL = new Growth(250_000, Duration.ofMinutes(10));
     }
 
     private static Login login(Config config) {

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The event store in Cassandra. The package description explains its protocol. */
+/** The event store in Cassandra. It connects the topics that the package description lists. */
 final class CassandraStore implements EventStore {
     private static final long TIMEOUT_SECONDS = 30;
 
@@ -73,20 +73,23 @@ final class CassandraStore implements EventStore {
         this.deletions = new Deletions(cql, partitions, conditionalWrites, fences);
         this.walk = new RingWalk(requests, cql, partitions);
         var entityReader =
-                new EntityFeedReader(name, requests, feedCql, partitions, histories, conditionalWrites, readers);
+                new EntityFeedReader(name, requests, cql, partitions, histories, conditionalWrites, readers);
         this.feed = new Feed(requests, feedCql, epochs, walk, entityReader, settings);
         var appends = new CassandraAppends(
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings, permit);
-        var versions = new ListVersions(requests, listCql, conditionalWrites, histories, settings.liveEntitiesMax());
-        var slices = new ListSlices(
+        var schema = new CassandraSchema(session, keyspace, settings);
+        this.lists = new Lists(
                 requests,
                 listCql,
+                appends,
+                conditionalWrites,
+                histories,
+                settings,
                 clocks,
-                settings.indexGrowth(),
-                new CassandraSchema(session, keyspace, settings)::allowWideIndexes);
-        this.lists = new Lists(requests, listCql, appends, versions, slices, clocks.millis(), permit);
+                schema::allowWideIndexes,
+                permit);
         this.writes = new AppendQueue(lists::execute, common, settings, counters);
-        this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos(), permit, new TimerSweep(timer));
+        this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos(), permit, timer);
     }
 
     static CassandraStore open(PersistenceSettings common, CassandraSettings settings) {

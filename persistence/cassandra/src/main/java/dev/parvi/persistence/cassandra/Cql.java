@@ -21,14 +21,14 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Prepares the statements of the store. Conditional writes use the consistency levels of the scope. */
+/** Prepares the statements for events, fences and snapshots. Conditional writes use the consistency levels of the scope. */
 final class Cql {
     private static final String PARTITION = " WHERE entity = ? AND bucket = ?";
     /** A read repairs only the columns that it selects, so columns that belong together are selected together. */
     private static final String TAIL =
             "head, first, bytes, sealed, deleted, last_epoch, last_from, turn, owner, plain, taken";
 
-    static final String EVENT = "number, writer, record, checksum, epoch, key";
+    private static final String EVENT = "number, writer, record, checksum, epoch, key";
 
     private static final TypeCodec<List<Long>> PLAIN = TypeCodecs.listOf(TypeCodecs.BIGINT);
 
@@ -43,6 +43,7 @@ final class Cql {
     private final PreparedStatement findPartitions;
     private final PreparedStatement findEvents;
     private final PreparedStatement findAdded;
+    private final PreparedStatement findFeedEvents;
     private final PreparedStatement findKeys;
     private final PreparedStatement deleteEvents;
     private final PreparedStatement deleteKeys;
@@ -78,6 +79,8 @@ final class Cql {
                 "SELECT " + EVENT + " FROM " + event + PARTITION + " AND kind = 0 AND number >= ? AND number <= ?");
         findAdded = session.prepare("SELECT " + EVENT + ", plain, WRITETIME(record) AS time FROM " + event + PARTITION
                 + " AND kind = 0 AND number >= ? AND number <= ?");
+        findFeedEvents = session.prepare("SELECT " + EVENT + ", WRITETIME(record) AS time, head, turn, plain, sealed,"
+                + " deleted FROM " + event + PARTITION + " AND kind = 0 AND number >= ? LIMIT ?");
         findKeys = session.prepare("SELECT revision FROM " + event + PARTITION + " AND kind = 1 AND number IN ?");
         deleteEvents = session.prepare("DELETE FROM " + event + PARTITION + " AND kind = 0 AND number <= ?");
         deleteKeys = session.prepare("DELETE FROM " + event + PARTITION + " AND kind = 1");
@@ -289,6 +292,11 @@ final class Cql {
     /** Finds the events of the last append, with their write timestamps. */
     Statement<?> findAdded(String entity, PartitionState tail) {
         return quorum(findAdded.bind(entity, tail.bucket(), tail.from(), tail.head()));
+    }
+
+    /** Finds events of one partition from this revision on, with the state of the partition. */
+    Statement<?> findFeedEvents(String entity, long bucket, long from, int max) {
+        return quorum(findFeedEvents.bind(entity, bucket, from, max)).setPageSize(max);
     }
 
     Statement<?> findKeys(String entity, long bucket, List<Long> keyHashes) {

@@ -23,7 +23,7 @@ final class EntityFeedReader {
 
     private final String store;
     private final Requests requests;
-    private final FeedCql cql;
+    private final Cql cql;
     private final Partitions partitions;
     private final Histories histories;
     private final ConditionalWrites conditionalWrites;
@@ -36,7 +36,7 @@ final class EntityFeedReader {
     EntityFeedReader(
             String store,
             Requests requests,
-            FeedCql cql,
+            Cql cql,
             Partitions partitions,
             Histories histories,
             ConditionalWrites conditionalWrites,

@@ -8,7 +8,7 @@ import dev.parvi.persistence.EventStore.Slices;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Prepares the statements of the change feed. Plain writes and their reads use a quorum, so that every completed write is found. */
+/** Prepares the statements for epochs and announcements. Plain writes and their reads use a quorum, so that every completed write is found. */
 final class FeedCql {
     private static final List<Integer> SLICES =
             IntStream.range(0, Slices.COUNT).boxed().toList();
@@ -22,7 +22,6 @@ final class FeedCql {
     private final PreparedStatement findFirstMarks;
     private final PreparedStatement findMarksOf;
     private final PreparedStatement forgetMarks;
-    private final PreparedStatement findFeedEvents;
 
     FeedCql(CqlSession session, String keyspace, CassandraSettings.Scope scope) {
         this.scope = scope;
@@ -42,9 +41,6 @@ final class FeedCql {
         findMarksOf = session.prepare("SELECT revision FROM " + mark
                 + " WHERE epoch IN ? AND slice = ? AND entity = ? PER PARTITION LIMIT 1");
         forgetMarks = session.prepare("DELETE FROM " + mark + " WHERE epoch = ? AND slice IN ?");
-        findFeedEvents = session.prepare(
-                "SELECT " + Cql.EVENT + ", WRITETIME(record) AS time, head, turn, plain, sealed, deleted" + " FROM "
-                        + keyspace + ".event WHERE entity = ? AND bucket = ? AND kind = 0 AND number >= ? LIMIT ?");
     }
 
     Statement<?> findEpoch() {
@@ -86,11 +82,6 @@ final class FeedCql {
 
     Statement<?> forgetMarks(long epoch) {
         return quorum(forgetMarks.bind(epoch, SLICES));
-    }
-
-    /** Finds events of one partition from this revision on, with the state of the partition. */
-    Statement<?> findFeedEvents(String entity, long bucket, long from, int max) {
-        return quorum(findFeedEvents.bind(entity, bucket, from, max)).setPageSize(max);
     }
 
     private BoundStatement quorum(BoundStatement statement) {

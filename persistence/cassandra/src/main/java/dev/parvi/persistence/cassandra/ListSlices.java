@@ -1,6 +1,7 @@
 package dev.parvi.persistence.cassandra;
 
 import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.cassandra.CassandraSettings.Growth;
 import dev.parvi.persistence.cassandra.Clocks.Moment;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,15 +42,6 @@ final class ListSlices {
         this.excludeEarlierReleases = excludeEarlierReleases;
     }
 
-    /**
-     * All nodes must have the same interval, so only tests change these numbers.
-     *
-     * @param entriesMax the entries that a partition gets at each width
-     */
-    record Growth(int entriesMax, Duration interval) {
-        static final Growth USUAL = new Growth(250_000, Duration.ofMinutes(10));
-    }
-
     /** @param read when the read of these numbers began */
     record Width(int used, int announced, Moment read) {
         int sliceOf(String entity) {
@@ -69,7 +61,7 @@ final class ListSlices {
 
     CompletableFuture<Width> recent(long index) {
         var width = known.get(index);
-        return width != null && width.read.isWithin(growth.interval.dividedBy(10), clocks.now())
+        return width != null && width.read.isWithin(growth.interval().dividedBy(10), clocks.now())
                 ? CompletableFuture.completedFuture(width)
                 : read(index);
     }
@@ -87,7 +79,7 @@ final class ListSlices {
     /** Counts, announces or uses a width, at most once in an interval. After a failure or a change of the node, it announces again. */
     synchronized void grow(long index) {
         var last = lastSteps.get(index);
-        if (last != null && clocks.now().nanos() - last.nanos < growth.interval.toNanos()) return;
+        if (last != null && clocks.now().nanos() - last.nanos < growth.interval().toNanos()) return;
         lastSteps.put(index, new Step(clocks.now().nanos(), 0));
         var width = Failures.await(read(index));
         int next = WIDTHS.stream().filter(each -> each > width.used).findFirst().orElse(0);
@@ -108,8 +100,8 @@ final class ListSlices {
     private boolean isFull(long index, int slice) {
         var page = Failures.await(requests.send(cql.scan(index, slice)));
         var count = page.remaining();
-        for (; count <= growth.entriesMax && page.hasMorePages(); count += page.remaining())
+        for (; count <= growth.entriesMax() && page.hasMorePages(); count += page.remaining())
             page = Failures.await(requests.nextPage(page));
-        return count > growth.entriesMax;
+        return count > growth.entriesMax();
     }
 }

@@ -65,17 +65,19 @@ final class Lists implements ListStore {
             Requests requests,
             ListCql cql,
             CassandraAppends appends,
-            ListVersions versions,
-            ListSlices slices,
-            LongSupplier millis,
+            ConditionalWrites conditionalWrites,
+            Histories histories,
+            CassandraSettings settings,
+            Clocks clocks,
+            Runnable excludeEarlierReleases,
             WritePermit permit) {
         this.permit = permit;
         this.requests = requests;
         this.cql = cql;
         this.appends = appends;
-        this.versions = versions;
-        this.slices = slices;
-        this.millis = millis;
+        this.versions = new ListVersions(requests, cql, conditionalWrites, histories, settings.liveEntitiesMax());
+        this.slices = new ListSlices(requests, cql, clocks, settings.indexGrowth(), excludeEarlierReleases);
+        this.millis = clocks.millis();
     }
 
     /** Executes an append like {@link CassandraAppends}. Appends of one entity must not run concurrently. */

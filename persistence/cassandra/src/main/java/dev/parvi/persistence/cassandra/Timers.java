@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -49,8 +50,8 @@ final class Timers implements TimerStore {
             Function<Append, CompletableFuture<AppendResult>> append,
             LongSupplier nanos,
             WritePermit permit,
-            TimerSweep sweep) {
-        this.sweep = sweep;
+            ScheduledExecutorService timer) {
+        this.sweep = new TimerSweep(timer);
         this.permit = permit;
         this.requests = requests;
         this.cql = cql;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.parvi.persistence.StoreSettings;
+import dev.parvi.persistence.cassandra.CassandraSettings.Growth;
 import dev.parvi.persistence.cassandra.CassandraSettings.Login;
 import dev.parvi.persistence.cassandra.CassandraSettings.Scope;
 import dev.parvi.persistence.cassandra.CassandraSettings.Tls;
@@ -43,7 +44,7 @@ final class CassandraSettingsTest {
                         10,
                         Duration.ofMillis(500),
                         100_000,
-                        ListSlices.Growth.USUAL));
+                        Growth.USUAL));
     }
 
     @Test
@@ -87,7 +88,7 @@ final class CassandraSettingsTest {
                         12,
                         Duration.ofMillis(13),
                         100_000,
-                        ListSlices.Growth.USUAL));
+                        Growth.USUAL));
     }
 
     @ParameterizedTest
