@@ -3,6 +3,8 @@ package dev.parvi.persistence.cassandra;
 import com.typesafe.config.Config;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.PersistenceSettings;
+import dev.parvi.persistence.cassandra.connection.CassandraSettings;
+import dev.parvi.persistence.cassandra.connection.CassandraUrl;
 
 /** Provides the store for {@link EventStore#open} if the URL has the scheme {@code cassandra:}. */
 public final class CassandraProvider implements EventStore.Provider {

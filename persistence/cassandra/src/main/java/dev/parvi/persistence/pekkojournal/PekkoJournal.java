@@ -3,7 +3,7 @@ package dev.parvi.persistence.pekkojournal;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.typesafe.config.Config;
 import dev.parvi.persistence.UnusableStore;
-import dev.parvi.persistence.cassandra.CassandraConnection;
+import dev.parvi.persistence.cassandra.connection.CassandraConnection;
 import dev.parvi.persistence.pekkojournal.JournalReport.Progress;
 import dev.parvi.persistence.pekkojournal.JournalTables.PartitionKey;
 import java.time.Duration;

@@ -9,16 +9,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Creates sessions that intercept calls, to inject faults. */
-final class InterceptedSession {
+public final class InterceptedSession {
     private InterceptedSession() {}
 
     /** Passes all requests of an open store to an interceptor, which decides whether to forward them. */
-    static CqlSession sending(CqlSession real, Function<Statement<?>, CompletionStage<AsyncResultSet>> interceptor) {
+    public static CqlSession sending(CqlSession real, Function<Statement<?>, CompletionStage<AsyncResultSet>> interceptor) {
         return calling(real, "executeAsync", request -> interceptor.apply((Statement<?>) request));
     }
 
     /** Intercepts the calls of a method with one argument. */
-    static CqlSession calling(CqlSession real, String name, Function<Object, Object> interceptor) {
+    public static CqlSession calling(CqlSession real, String name, Function<Object, Object> interceptor) {
         return (CqlSession) Proxy.newProxyInstance(
                 CqlSession.class.getClassLoader(), new Class<?>[] {CqlSession.class}, (self, method, arguments) -> {
                     if (method.getName().equals(name) && arguments.length == 1) return interceptor.apply(arguments[0]);

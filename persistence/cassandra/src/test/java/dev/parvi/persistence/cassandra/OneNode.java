@@ -10,6 +10,10 @@ import com.typesafe.config.Config;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.StoreSettings;
+import dev.parvi.persistence.cassandra.connection.CassandraSettings;
+import dev.parvi.persistence.cassandra.connection.Clocks;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.server.CassandraOptions;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import dev.parvi.persistence.pekko.TckConfig;
@@ -27,29 +31,29 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** A real single-node Cassandra, started once for all tests of a JVM, with a keyspace for each test that needs one. */
-final class OneNode {
+public final class OneNode {
     /**
      * How much faster {@link #FAST} clocks run. With a higher factor, a busy machine does not announce an append in
      * time.
      */
     static final int SPEED = 5;
     /** Shorten the epochs of the change feed. All stores of a keyspace must use them, or none. */
-    static final Clocks FAST = new Clocks(() -> SPEED * System.nanoTime(), () -> SPEED * System.currentTimeMillis());
+    public static final Clocks FAST = new Clocks(() -> SPEED * System.nanoTime(), () -> SPEED * System.currentTimeMillis());
 
     /** The server soon refuses to skip deleted rows, which would slow down reads. */
-    static final int ROWS_SKIPPED_MAX = 200;
+    public static final int ROWS_SKIPPED_MAX = 200;
 
     private static final AtomicInteger KEYSPACES = new AtomicInteger();
     private static final Map<Class<?>, String> URLS = new ConcurrentHashMap<>();
 
     private OneNode() {}
 
-    static CassandraServers servers() {
+    public static CassandraServers servers() {
         return Started.SERVERS;
     }
 
     /** Returns the URL of a new keyspace. */
-    static String freshUrl() {
+    public static String freshUrl() {
         var address = servers().nodes().get(0).address();
         return "cassandra://" + address.getHostString() + ":" + address.getPort() + "/test"
                 + KEYSPACES.incrementAndGet();
@@ -59,7 +63,7 @@ final class OneNode {
      * Returns the URL of a keyspace without events. A test always gets the same one, because creating tables takes
      * seconds.
      */
-    static String emptyUrl(Class<?> test) {
+    public static String emptyUrl(Class<?> test) {
         var used = URLS.get(test);
         if (used != null) empty(used.substring(used.lastIndexOf('/') + 1));
         return used != null ? used : URLS.computeIfAbsent(test, first -> urlWithTables());
@@ -86,7 +90,7 @@ final class OneNode {
     }
 
     /** Advances the change feed by this number of epochs at once. Only the last few epochs are kept. */
-    static void moveEpoch(String keyspace, long epochs, long kept) {
+    public static void moveEpoch(String keyspace, long epochs, long kept) {
         var next = epoch(keyspace) + epochs;
         execute("UPDATE " + keyspace + ".feed_epoch SET current = " + next + ", first = " + Math.max(1, next - kept)
                 + " WHERE feed = 0 IF current > 0");
@@ -94,7 +98,7 @@ final class OneNode {
         Requests.after(Epochs.RECENT.toMillis()).join();
     }
 
-    static long epoch(String keyspace) {
+    public static long epoch(String keyspace) {
         var row = execute("SELECT current FROM " + keyspace + ".feed_epoch WHERE feed = 0")
                 .one();
         return Objects.requireNonNull(row).getLong("current");
@@ -104,18 +108,18 @@ final class OneNode {
      * Opens a store on this keyspace, and creates its tables if necessary. Changes are lines below
      * {@code parvi.persistence}.
      */
-    static EventStore open(String url, String... changes) {
+    public static EventStore open(String url, String... changes) {
         return EventStore.open(config(url, changes));
     }
 
     /** Opens a store with {@link #FAST} clocks. */
-    static EventStore openFast(String url, String... changes) {
+    public static EventStore openFast(String url, String... changes) {
         return CassandraStore.open(
                 settings(url), CassandraSettings.from(config(url, changes)), session -> session, FAST);
     }
 
     /** The timeouts are longer than in production, because many tests share the server. */
-    static Config config(String url, String... changes) {
+    public static Config config(String url, String... changes) {
         var usual = Stream.of(
                 "store = \"" + url + "\"",
                 "auto-migrate = on",
@@ -129,25 +133,25 @@ final class OneNode {
      * Configures Pekko's plugins with a separate keyspace whose tables exist, because their first request would not
      * wait for a migration.
      */
-    static Config pluginConfig() {
+    public static Config pluginConfig() {
         var url = urlWithTables();
         return config(url).withOnlyPath("parvi.persistence").withFallback(TckConfig.on(url));
     }
 
-    static PersistenceSettings settings(String url) {
+    public static PersistenceSettings settings(String url) {
         return PersistenceSettings.from(config(url));
     }
 
     /** Executes a statement directly, to inspect the tables or to make changes that no store would. */
-    static ResultSet execute(String statement) {
+    public static ResultSet execute(String statement) {
         return execute(SimpleStatement.newInstance(statement));
     }
 
-    static ResultSet execute(SimpleStatement statement) {
+    public static ResultSet execute(SimpleStatement statement) {
         return Administrator.SESSION.execute(statement);
     }
 
-    static CqlSession administrator() {
+    public static CqlSession administrator() {
         return Administrator.SESSION;
     }
 

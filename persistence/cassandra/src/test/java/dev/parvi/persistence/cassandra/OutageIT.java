@@ -12,6 +12,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreClient;
+import dev.parvi.persistence.cassandra.schema.CassandraSchema;
 import dev.parvi.persistence.cassandra.server.CassandraOptions;
 import dev.parvi.persistence.cassandra.server.CassandraOptions.CommitLogSync;
 import dev.parvi.persistence.cassandra.server.CassandraServers;

@@ -16,6 +16,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoreClient;
+import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
@@ -195,7 +196,7 @@ final class RandomFaultsIT {
                     "cassandra.breaker.failures = 1000",
                     "cassandra.request-timeout = 2s",
                     "cassandra.resolve-timeout = 3s");
-            return CassandraStore.open(
+            return InterceptedStore.open(
                     OneNode.settings(url), CassandraSettings.from(config), this::session, OneNode.FAST);
         }
 

@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  * Three stores on one keyspace, each with its own clock. Each starts with a different coordinator, and tries the next
  * one after a failure until the write succeeds. The driver does the same in random order.
  */
-final class ThreeCoordinators implements AutoCloseable {
+public final class ThreeCoordinators implements AutoCloseable {
     private final EventStore[] stores;
 
     private ThreeCoordinators(EventStore... stores) {
@@ -32,7 +33,7 @@ final class ThreeCoordinators implements AutoCloseable {
     }
 
     /** Opens a store that uses a single coordinator. */
-    static EventStore open(CassandraServers.Node coordinator, String url, Duration skew, String... changes) {
+    public static EventStore open(CassandraServers.Node coordinator, String url, Duration skew, String... changes) {
         return open(List.of(coordinator), url, skew, changes);
     }
 

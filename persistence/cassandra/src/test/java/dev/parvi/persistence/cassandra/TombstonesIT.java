@@ -3,7 +3,7 @@ package dev.parvi.persistence.cassandra;
 import static dev.parvi.persistence.StoreClient.appendOf;
 import static dev.parvi.persistence.StoreClient.get;
 import static dev.parvi.persistence.StoreClient.snapshotOf;
-import static dev.parvi.persistence.cassandra.IndexClient.key;
+import static dev.parvi.persistence.cassandra.lists.IndexClient.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
@@ -14,6 +14,10 @@ import dev.parvi.core.timers.Schedule.Change;
 import dev.parvi.core.timers.Schedule.Timer;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
+import dev.parvi.persistence.cassandra.connection.CassandraSettings;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.lists.IndexClient;
+import dev.parvi.persistence.cassandra.lists.ListCql;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,7 +27,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Deletes more rows than the server would skip in one read. {@link ManyChangesIT} measures the work. */
+/** Deletes more rows than the server would skip in one read. {@code ManyChangesIT} measures the work. */
 final class TombstonesIT {
     private static final int MANY = OneNode.ROWS_SKIPPED_MAX + 30;
     private static final String HOT = "item/hot";
@@ -155,7 +159,7 @@ final class TombstonesIT {
 
     /** Opens a store whose reads of this table fail if they have to skip many deleted rows. */
     private EventStore openCounting(String table) {
-        return CassandraStore.open(
+        return InterceptedStore.open(
                 OneNode.settings(url),
                 CassandraSettings.from(OneNode.config(url)),
                 real -> InterceptedSession.sending(

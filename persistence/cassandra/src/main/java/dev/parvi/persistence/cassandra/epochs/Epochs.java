@@ -1,0 +1,123 @@
+package dev.parvi.persistence.cassandra.epochs;
+
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import dev.parvi.persistence.cassandra.connection.Clocks;
+import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.connection.Requests.SingleFlight;
+import dev.parvi.tasks.BackgroundTask;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Manages the current epoch of the change feed. All nodes share this number, and announcements are sorted by it. It only grows, by one at a
+ * time, and at most once in {@link #LENGTH}. A node that has read it recently therefore knows its highest possible value.
+ */
+public final class Epochs {
+    /** The minimum time between two increments. It is part of the protocol: all nodes must use the same value. */
+    public static final Duration LENGTH = Duration.ofSeconds(1);
+    /** The number of epochs before the current one that are open: entities may still be announced in them. */
+    public static final long OPEN = 4;
+    /** A value that was read within this time is at most one increment behind. */
+    public static final Duration RECENT = LENGTH.dividedBy(2);
+
+    /** The maximum number of epochs that one increment deletes, even if fewer epochs are to be kept than before. */
+    private static final long FORGOTTEN_MAX = 50;
+
+    private static final Duration REFRESH = LENGTH.dividedBy(3);
+
+    private final Requests requests;
+    private final FeedCql cql;
+    private final Clocks clocks;
+    private final SingleFlight<Seen> reads;
+    private volatile @Nullable Seen seen;
+    private long since;
+    private long sinceNanos;
+
+    /**
+     * @param timer starts the reads
+     */
+    public Epochs(Requests requests, FeedCql cql, Clocks clocks, ScheduledExecutorService timer) {
+        this.requests = requests;
+        this.cql = cql;
+        this.clocks = clocks;
+        this.reads = new SingleFlight<>(this::readNow, timer);
+        var task = BackgroundTask.regular("store-epochs").until(timer::isShutdown);
+        timer.scheduleWithFixedDelay(() -> task.watch(this::read), 0, REFRESH.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the result of a read that begins after this call. */
+    public CompletableFuture<Seen> read() {
+        return reads.ask();
+    }
+
+    /** Returns the last result if the clocks show that it is at most one increment behind. They may have stopped, so no guarantee may depend on it. */
+    public CompletableFuture<Seen> recent() {
+        var known = seen;
+        return known != null && known.begun.isWithin(RECENT, clocks.now())
+                ? CompletableFuture.completedFuture(known)
+                : read();
+    }
+
+    /** Increments the epoch if this one has lasted long enough, and deletes the announcements of epochs that are no longer kept. */
+    public CompletableFuture<Void> move(Seen from, long kept) {
+        synchronized (this) {
+            if (since != from.current || clocks.nanos().getAsLong() - sinceNanos < LENGTH.toNanos())
+                return CompletableFuture.completedFuture(null);
+            // All readers of a node get here at the same moment, and their transactions would contend for one row.
+            sinceNanos = clocks.nanos().getAsLong();
+        }
+        var first = Math.max(from.first, Math.min(from.first + FORGOTTEN_MAX, from.current + 1 - kept));
+        return requests.send(cql.moveEpoch(from.current, first)).thenAccept(rows -> {
+            if (Requests.isApplied(rows)) forget(from.first, first);
+            // The next epoch counts from the read that finds it, so waiting for the regular read would delay the feed.
+            var unused = read();
+        });
+    }
+
+    /** Deletes announcements without waiting for the result. A crash or a failure leaves only a few rows that are never read. */
+    private void forget(long from, long to) {
+        for (var epoch = from; epoch < to; epoch++) {
+            var unused = requests.send(cql.forgetMarks(epoch));
+        }
+    }
+
+    private CompletableFuture<Seen> readNow() {
+        var begun = clocks.now();
+        return requests.send(cql.findEpoch()).thenApply(rows -> seen(rows, begun));
+    }
+
+    private synchronized Seen seen(AsyncResultSet rows, Moment begun) {
+        var row = rows.one();
+        if (row == null) throw new IllegalStateException("the table feed_epoch is empty");
+        var found = new Seen(row.getLong("current"), row.getLong("first"), begun);
+        if (found.current > since) {
+            since = found.current;
+            sinceNanos = clocks.nanos().getAsLong();
+        }
+        seen = found;
+        return found;
+    }
+
+    /**
+     * The result of a read.
+     *
+     * @param current the current epoch
+     * @param first the first epoch whose announcements are kept
+     * @param begun when the read began
+     */
+    public record Seen(long current, long first, Moment begun) {
+        /** Returns the first open epoch. A node with a recent result may still announce entities in it. */
+        public long open() {
+            return Math.max(first, current - OPEN);
+        }
+
+        /** Returns whether the feed is certain to find an append that was announced in this epoch and was stored before this read began. */
+        public boolean finds(long epoch) {
+            return epoch > 0 && current < epoch + OPEN;
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package dev.parvi.persistence.cassandra.epochs;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.parvi.persistence.EventStore.Slices;
+import dev.parvi.persistence.cassandra.connection.CassandraSettings;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Prepares the statements for epochs and announcements. Plain writes and their reads use a quorum, so that every completed write is found. */
+public final class FeedCql {
+    private static final List<Integer> SLICES =
+            IntStream.range(0, Slices.COUNT).boxed().toList();
+
+    private final CassandraSettings.Scope scope;
+    private final PreparedStatement findEpoch;
+    private final PreparedStatement moveEpoch;
+    private final PreparedStatement addMark;
+    private final PreparedStatement findMarks;
+    private final PreparedStatement findMarkedEpochs;
+    private final PreparedStatement findFirstMarks;
+    private final PreparedStatement findMarksOf;
+    private final PreparedStatement forgetMarks;
+
+    public FeedCql(CqlSession session, String keyspace, CassandraSettings.Scope scope) {
+        this.scope = scope;
+        var epoch = keyspace + ".feed_epoch";
+        var mark = keyspace + ".feed_mark";
+        findEpoch = session.prepare("SELECT current, first FROM " + epoch + " WHERE feed = 0");
+        moveEpoch = session.prepare("UPDATE " + epoch + " SET current = ?, first = ? WHERE feed = 0 IF current = ?");
+        addMark = session.prepare(
+                "INSERT INTO " + mark + "(epoch, slice, entity, revision, bucket) VALUES (?, ?, ?, ?, ?)");
+        findMarks = session.prepare("SELECT entity, revision, bucket FROM " + mark
+                + " WHERE epoch = ? AND slice = ? AND entity >= ? LIMIT ?");
+        // With a limit below the page size, Cassandra reads the partitions at once instead of one after the other.
+        findMarkedEpochs = session.prepare(
+                "SELECT epoch FROM " + mark + " WHERE epoch IN ? AND slice IN ? PER PARTITION LIMIT 1 LIMIT 1000");
+        findFirstMarks = session.prepare("SELECT slice, entity, revision, bucket FROM " + mark
+                + " WHERE epoch = ? AND slice IN ? PER PARTITION LIMIT ? LIMIT 1000");
+        findMarksOf = session.prepare("SELECT revision FROM " + mark
+                + " WHERE epoch IN ? AND slice = ? AND entity = ? PER PARTITION LIMIT 1");
+        forgetMarks = session.prepare("DELETE FROM " + mark + " WHERE epoch = ? AND slice IN ?");
+    }
+
+    Statement<?> findEpoch() {
+        return quorum(findEpoch.bind());
+    }
+
+    /** Increments the epoch, unless another node has already done so. */
+    Statement<?> moveEpoch(long from, long first) {
+        return moveEpoch
+                .bind(from + 1, first, from)
+                .setConsistencyLevel(scope.quorum())
+                .setSerialConsistencyLevel(scope.serial())
+                .setIdempotent(false);
+    }
+
+    public Statement<?> mark(long epoch, int slice, String entity, long revision, long bucket) {
+        return quorum(addMark.bind(epoch, slice, entity, revision, bucket));
+    }
+
+    /** Finds the announcements of one epoch and slice, from this entity on. */
+    public Statement<?> findMarks(long epoch, int slice, String from, int max) {
+        return quorum(findMarks.bind(epoch, slice, from, max)).setPageSize(max);
+    }
+
+    /** Finds a row for each slice of these epochs that has announcements. */
+    public Statement<?> findMarkedEpochs(List<Long> epochs) {
+        return quorum(findMarkedEpochs.bind(epochs, SLICES));
+    }
+
+    /** Finds the first announcements of each slice of an epoch. */
+    public Statement<?> findFirstMarks(long epoch, int max) {
+        return quorum(findFirstMarks.bind(epoch, SLICES, max));
+    }
+
+    /** Finds the first announcement of an entity in each of these epochs. */
+    public Statement<?> findMarksOf(String entity, List<Long> epochs) {
+        return quorum(findMarksOf.bind(epochs, Slices.of(entity), entity));
+    }
+
+    Statement<?> forgetMarks(long epoch) {
+        return quorum(forgetMarks.bind(epoch, SLICES));
+    }
+
+    private BoundStatement quorum(BoundStatement statement) {
+        return statement.setConsistencyLevel(scope.quorum()).setIdempotent(true);
+    }
+}

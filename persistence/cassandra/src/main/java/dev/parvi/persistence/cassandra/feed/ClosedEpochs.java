@@ -1,0 +1,104 @@
+package dev.parvi.persistence.cassandra.feed;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import dev.parvi.entity.util.BoundedMaps;
+import dev.parvi.persistence.cassandra.connection.Clocks;
+import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.epochs.Epochs;
+import dev.parvi.persistence.cassandra.epochs.FeedCql;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the announcements of closed epochs. Every consumer asks for the same ones, and a closed epoch already has all that a reader needs, so the
+ * readers of a node share each result. Thread-safe.
+ */
+final class ClosedEpochs {
+    static final int PAGE = 100;
+    private static final int PAGES_MAX = 1_024;
+
+    /** One read returns this many announcements of each slice. Under light load, these are all of the epoch. */
+    private static final int FIRST_MARKS = 10;
+
+    /** A keyspace that is restored uses its epochs again. */
+    private static final Duration SHARED_FOR = Duration.ofSeconds(10);
+
+    private final Requests requests;
+    private final FeedCql cql;
+    private final Epochs epochs;
+    private final Map<Start, Read<List<Mark>>> pages = BoundedMaps.lastAdded(PAGES_MAX);
+    private final Map<Long, Read<Map<Integer, List<Mark>>>> slices = BoundedMaps.lastAdded(PAGES_MAX);
+
+    /** Null if a read of announcements has ended since the last read of the epoch was requested. */
+    private @Nullable CompletableFuture<Epochs.Seen> afterReads;
+
+    record Mark(String entity, long revision, long bucket) {}
+
+    private record Start(long epoch, int slice, String entity) {}
+
+    private record Read<T>(Moment begun, CompletableFuture<T> result) {}
+
+    ClosedEpochs(Requests requests, FeedCql cql, Epochs epochs) {
+        this.requests = requests;
+        this.cql = cql;
+        this.epochs = epochs;
+    }
+
+    /** Returns a page of the announcements from this entity on. The caller must have seen the epoch closed. */
+    CompletableFuture<List<Mark>> read(long epoch, int slice, String entity) {
+        return shared(slices, epoch, () -> firstMarks(epoch)).thenCompose(bySlice -> {
+            var first = bySlice.getOrDefault(slice, List.of());
+            return first.isEmpty() || entity.isEmpty() && first.size() < FIRST_MARKS
+                    ? CompletableFuture.completedFuture(first)
+                    : shared(pages, new Start(epoch, slice, entity), () -> marks(epoch, slice, entity));
+        });
+    }
+
+    /** Returns a read of the epoch that began after all announcements were read that {@link #read} has returned so far. */
+    synchronized CompletableFuture<Epochs.Seen> epochAfterReads() {
+        if (afterReads == null || afterReads.isCompletedExceptionally()) afterReads = epochs.read();
+        return afterReads;
+    }
+
+    private synchronized <T> T onRead(T announcements) {
+        afterReads = null;
+        return announcements;
+    }
+
+    private synchronized <K, T> CompletableFuture<T> shared(
+            Map<K, Read<T>> reads, K key, Supplier<CompletableFuture<T>> read) {
+        var now = Clocks.SYSTEM.now();
+        var known = reads.get(key);
+        if (known == null || !known.begun.isWithin(SHARED_FOR, now) || known.result.isCompletedExceptionally()) {
+            known = new Read<>(now, read.get().thenApply(this::onRead));
+            reads.put(key, known);
+        }
+        return known.result;
+    }
+
+    private CompletableFuture<Map<Integer, List<Mark>>> firstMarks(long epoch) {
+        return requests.sendForAll(cql.findFirstMarks(epoch, FIRST_MARKS))
+                .thenApply(rows -> rows.stream()
+                        .collect(Collectors.groupingBy(
+                                row -> row.getInt("slice"),
+                                Collectors.mapping(ClosedEpochs::mark, Collectors.toList()))));
+    }
+
+    private CompletableFuture<List<Mark>> marks(long epoch, int slice, String entity) {
+        return requests.send(cql.findMarks(epoch, slice, entity, PAGE))
+                .thenApply(rows -> StreamSupport.stream(rows.currentPage().spliterator(), false)
+                        .map(ClosedEpochs::mark)
+                        .toList());
+    }
+
+    private static Mark mark(Row row) {
+        return new Mark(String.valueOf(row.getString("entity")), row.getLong("revision"), row.getLong("bucket"));
+    }
+}

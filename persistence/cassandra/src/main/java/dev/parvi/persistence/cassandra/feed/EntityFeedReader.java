@@ -1,0 +1,268 @@
+package dev.parvi.persistence.cassandra.feed;
+
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
+import dev.parvi.entity.NotServing;
+import dev.parvi.persistence.DamagedRecord;
+import dev.parvi.persistence.EventStore.FeedPage;
+import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.history.ConditionalWrites;
+import dev.parvi.persistence.cassandra.history.Cql;
+import dev.parvi.persistence.cassandra.history.Histories;
+import dev.parvi.persistence.cassandra.history.PartitionState;
+import dev.parvi.persistence.cassandra.history.Partitions;
+import dev.parvi.persistence.cassandra.history.Term;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Reads the feed's events of one entity. A damaged event is delivered as damaged, and the feed continues after it. */
+public final class EntityFeedReader {
+    private static final int TRIES_MAX = 10;
+    private static final int ROWS_MIN = 10;
+    private static final int ROWS_MAX = 200;
+    /** If the rows of a response exceed this size, the next request asks for fewer rows. */
+    private static final long ROWS_BYTES = 256 << 10;
+
+    private final String store;
+    private final Requests requests;
+    private final Cql cql;
+    private final Partitions partitions;
+    private final Histories histories;
+    private final ConditionalWrites conditionalWrites;
+    private final Executor readers;
+
+    /**
+     * @param store the name of the store in a {@link DamagedRecord}
+     * @param readers the executor that converts rows to events
+     */
+    public EntityFeedReader(
+            String store,
+            Requests requests,
+            Cql cql,
+            Partitions partitions,
+            Histories histories,
+            ConditionalWrites conditionalWrites,
+            Executor readers) {
+        this.store = store;
+        this.requests = requests;
+        this.cql = cql;
+        this.partitions = partitions;
+        this.histories = histories;
+        this.conditionalWrites = conditionalWrites;
+        this.readers = readers;
+    }
+
+    /** Reads at most this many events, and stops when their size exceeds that of a page. */
+    CompletableFuture<FeedChunk> readChunk(Part part, int max) {
+        return readChunk(part, max, 1);
+    }
+
+    private CompletableFuture<FeedChunk> readChunk(Part part, int max, int tries) {
+        if (tries > TRIES_MAX)
+            return CompletableFuture.failedFuture(
+                    new NotServing("other nodes take over " + part.entity + " continuously"));
+        var reading = new Reading(part, max);
+        return read(reading)
+                .thenCompose(done -> isCertain(reading))
+                .thenCompose(isCertain -> isCertain
+                        ? CompletableFuture.completedFuture(reading.toChunk())
+                        : readChunk(part, max, tries + 1));
+    }
+
+    private CompletableFuture<Boolean> isCertain(Reading reading) {
+        var all = CompletableFuture.completedFuture(true);
+        for (var added : reading.added)
+            all = all.thenCombine(
+                    conditionalWrites.keeps(reading.part.entity, added.bucket, added.term, reading.next - 1),
+                    Boolean::logicalAnd);
+        return all;
+    }
+
+    private CompletableFuture<Void> read(Reading reading) {
+        if (reading.isOver || reading.isFull()) return CompletableFuture.completedFuture(null);
+        var max = Math.min(reading.wanted, reading.max - reading.events.size() + 1);
+        return requests.send(cql.findFeedEvents(reading.part.entity, reading.bucket, reading.next, max))
+                .thenComposeAsync(rows -> reading.acceptAll(rows, max) ? read(reading) : proceed(reading), readers);
+    }
+
+    /**
+     * Called when the rows contain no further event that is certain to be kept. Reads the state of the partition to determine how to
+     * continue.
+     */
+    private CompletableFuture<Void> proceed(Reading reading) {
+        return partitions.at(reading.part.entity, reading.bucket).thenCompose(partition -> {
+            reading.noteAnswered(partition);
+            if (partition.isUncertain(reading.next)
+                    && reading.certain < partition.term().timestamp(partition.head()))
+                return makeCertain(reading, partition);
+            if (!reading.isBehind(partition)) return CompletableFuture.completedFuture(null);
+            var isEmptied = reading.bucket > partition.bucket() && partition.deleted() >= partition.head();
+            return isEmptied ? skipEmptied(reading) : read(reading);
+        });
+    }
+
+    /** An entity with retention has any number of emptied partitions. */
+    private CompletableFuture<Void> skipEmptied(Reading reading) {
+        var entity = reading.part.entity;
+        return partitions
+                .last(entity)
+                .thenCompose(last -> partitions.firstKept(entity, last))
+                .thenCompose(first -> {
+                    if (first.bucket() > reading.bucket) {
+                        reading.bucket = first.bucket();
+                        reading.next = Math.max(reading.next, first.first());
+                    }
+                    return read(reading);
+                });
+    }
+
+    /** Ensures that the last plain append is delivered completely or not at all. */
+    private CompletableFuture<Void> makeCertain(Reading reading, PartitionState partition) {
+        return conditionalWrites.findAdded(reading.part.entity, partition).thenCompose(added -> {
+            reading.certain = partition.term().timestamp(partition.head());
+            reading.isOver = added.isEmpty();
+            return read(reading);
+        });
+    }
+
+    /**
+     * The part of an entity's history to read.
+     *
+     * @param bucket the first partition
+     * @param from the first revision
+     * @param lastEpoch the last epoch to read; events that were announced later are delivered with their own epochs
+     */
+    record Part(String entity, long bucket, long from, long lastEpoch) {}
+
+    /**
+     * The result of a read.
+     *
+     * @param bucket the partition at which to continue
+     * @param next the revision at which to continue
+     * @param isWhole whether the part was read completely
+     */
+    record FeedChunk(List<StoredEvent> events, List<DamagedRecord> damaged, long bucket, long next, boolean isWhole) {}
+
+    /** Identifies a partition whose last append was read, and was a plain append of this term. */
+    private record Added(long bucket, Term term) {}
+
+    private final class Reading {
+        private final Part part;
+        private final int max;
+        private final List<StoredEvent> events = new ArrayList<>();
+        private final List<DamagedRecord> damaged = new ArrayList<>();
+        private final Set<Added> added = new HashSet<>();
+        private int wanted = ROWS_MIN;
+        private long bytes;
+        private long bucket;
+        private long next;
+        private long certain;
+        private boolean isOver;
+        private boolean readsAgain;
+
+        Reading(Part part, int max) {
+            this.part = part;
+            this.max = max;
+            this.bucket = part.bucket;
+            this.next = part.from;
+        }
+
+        boolean isFull() {
+            return events.size() + damaged.size() >= max || bytes > FeedPage.BYTES_MAX;
+        }
+
+        FeedChunk toChunk() {
+            return new FeedChunk(events, damaged, bucket, next, isOver);
+        }
+
+        /** Records that all appends before the last one are certain: an owner appends only after the previous append was acknowledged. */
+        void noteAnswered(PartitionState partition) {
+            if (partition.cas().isPlain())
+                certain = Math.max(certain, partition.term().timestamp(partition.from() - 1));
+        }
+
+        /** Returns whether the rows determine how to continue. Otherwise, the state of the partition must be read. */
+        boolean acceptAll(AsyncResultSet rows, int limit) {
+            var count = 0;
+            var before = bytes;
+            for (var row : rows.currentPage()) {
+                if (isFull()) return true;
+                var head = Cql.head(row);
+                // Events after the head were discarded, and never acknowledged.
+                if (row.getLong("number") > head || isUncertain(row, head)) return false;
+                if (row.getLong("epoch") > part.lastEpoch) {
+                    isOver = true;
+                    return true;
+                }
+                accept(row);
+                count++;
+                readsAgain = false;
+                // All values of one response belong to one moment: no event followed the head, and the partition was
+                // not sealed.
+                if (head == row.getLong("number") && !row.getBoolean("sealed")) {
+                    isOver = true;
+                    return true;
+                }
+            }
+            wanted = bytes - before > ROWS_BYTES ? Math.max(2, wanted / 2) : Math.min(ROWS_MAX, wanted * 2);
+            return count == limit;
+        }
+
+        /**
+         * Returns whether the last append may be missing at a quorum. The row proves that an append of one event exists, unless the row
+         * belongs to an earlier term: a replica may still have a discarded event.
+         */
+        private boolean isUncertain(Row row, long head) {
+            var plain = Cql.plain(row);
+            var revision = row.getLong("number");
+            if (plain == null || revision < plain.from()) return false;
+            var isThere =
+                    plain.from() == head && row.getLong("time") == Cql.term(row).timestamp(revision);
+            return !isThere && certain < Cql.term(row).timestamp(head);
+        }
+
+        private void accept(Row row) {
+            var revision = row.getLong("number");
+            if (revision > next && revision - 1 > row.getLong("deleted")) damaged.add(missing());
+            next = revision + 1;
+            var plain = Cql.plain(row);
+            if (plain != null && plain.from() <= revision) added.add(new Added(bucket, Cql.term(row)));
+            try {
+                var event = histories.event(part.entity, row);
+                events.add(event);
+                bytes += event.record().size();
+            } catch (DamagedRecord found) {
+                damaged.add(found);
+            }
+        }
+
+        /**
+         * Returns whether more events can follow. Events that were stored after the rows were read, and before the state of the partition
+         * was, are read first.
+         */
+        boolean isBehind(PartitionState partition) {
+            if (partition.head() >= next && !readsAgain) {
+                readsAgain = true;
+                return true;
+            }
+            if (partition.head() >= next) {
+                if (partition.head() > partition.deleted()) damaged.add(missing());
+                next = partition.head() + 1;
+            }
+            isOver = !partition.isSealed();
+            readsAgain = false;
+            bucket++;
+            certain = 0;
+            return !isOver;
+        }
+
+        private DamagedRecord missing() {
+            return new DamagedRecord(store, part.entity, next, "is missing");
+        }
+    }
+}

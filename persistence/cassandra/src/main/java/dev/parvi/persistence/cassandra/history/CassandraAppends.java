@@ -1,0 +1,271 @@
+package dev.parvi.persistence.cassandra.history;
+
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.OutcomeUnknown;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.DamagedRecord;
+import dev.parvi.persistence.EventLog.Append;
+import dev.parvi.persistence.EventLog.AppendResult;
+import dev.parvi.persistence.EventLog.Appended;
+import dev.parvi.persistence.EventLog.Fenced;
+import dev.parvi.persistence.cassandra.connection.CassandraSettings;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Executes one append and determines its outcome. If this store owns the entity, it inserts the events plainly and then checks for fences.
+ * The first append of a partition is a conditional write.
+ */
+public final class CassandraAppends {
+    private static final int TRIES_MAX = 5;
+    private static final long PAUSE_MILLIS_MIN = 50;
+    private static final long PAUSE_MILLIS_MAX = 500;
+
+    private final Requests requests;
+    private final Cql cql;
+    private final Partitions partitions;
+    private final Histories histories;
+    private final ConditionalWrites conditionalWrites;
+    private final Fences fences;
+    private final Announcements announcements;
+    private final CassandraSettings settings;
+    private final WritePermit permit;
+
+    public CassandraAppends(
+            Requests requests,
+            Cql cql,
+            Partitions partitions,
+            Histories histories,
+            ConditionalWrites conditionalWrites,
+            Fences fences,
+            Announcements announcements,
+            CassandraSettings settings,
+            WritePermit permit) {
+        this.permit = permit;
+        this.requests = requests;
+        this.cql = cql;
+        this.partitions = partitions;
+        this.histories = histories;
+        this.conditionalWrites = conditionalWrites;
+        this.fences = fences;
+        this.announcements = announcements;
+        this.settings = settings;
+    }
+
+    /**
+     * Fails with {@link NotServing}, with {@link OutcomeUnknown}, or with {@link DamagedRecord} if stored events are damaged.
+     *
+     * @param onDoubt called when only the outcome of the append remains to be determined
+     */
+    public CompletableFuture<AppendResult> execute(Append append, Runnable onDoubt) {
+        return execute(append, 1, onDoubt);
+    }
+
+    private CompletableFuture<AppendResult> execute(Append append, int tries, Runnable onDoubt) {
+        return attempt(append)
+                .handle((result, failure) -> {
+                    if (failure == null && result.isPresent()) return CompletableFuture.completedFuture(result.get());
+                    forget(append.entity());
+                    if (failure == null)
+                        return tries < TRIES_MAX
+                                ? execute(append, tries + 1, onDoubt)
+                                : CompletableFuture.<AppendResult>failedFuture(
+                                        new NotServing("other nodes write to " + append.entity() + " continuously"));
+                    var cause = Failures.cause(failure);
+                    if (cause instanceof Uncertain) {
+                        onDoubt.run();
+                        return resolve(append, cause, System.nanoTime(), 0);
+                    }
+                    return CompletableFuture.<AppendResult>failedFuture(RequestFailure.toContract(cause));
+                })
+                .thenCompose(result -> result);
+    }
+
+    /**
+     * Returns the result of the append, or an empty result if the history has changed meanwhile and nothing was stored. Fails with
+     * {@link Uncertain} if the append may have been stored. It can then be repeated: a recovery of the history finds what was stored, and
+     * prevents that more of the earlier attempt is stored later.
+     */
+    private CompletableFuture<Optional<AppendResult>> attempt(Append append) {
+        var hold = fences.find(append.entity());
+        if (hold != null && hold.tail().head() == append.expectedRevision()) return write(append, hold.tail());
+        // The entity had no events when it was recovered. The append is a conditional write, so it is refused if that
+        // has changed.
+        var known = append.expectedRevision() == 0 ? partitions.find(append.entity()) : null;
+        if (known != null && !known.exists()) return write(append, known);
+        return conditionalWrites
+                .recover(append.entity())
+                .thenCompose(
+                        tail -> tail.head() == append.expectedRevision() ? write(append, tail) : compare(append, tail));
+    }
+
+    private CompletableFuture<Optional<AppendResult>> compare(Append append, PartitionState tail) {
+        return histories
+                .holds(append, tail)
+                .thenCompose(isStored -> isStored
+                        ? storedBefore(append, tail)
+                        : CompletableFuture.completedFuture(new Fenced(tail.head())))
+                .thenApply(Optional::of);
+    }
+
+    /** Handles an append that an earlier attempt has stored. Readers of the feed may have missed its announcement. */
+    private CompletableFuture<AppendResult> storedBefore(Append append, PartitionState tail) {
+        var first = append.expectedRevision() + 1;
+        return partitions
+                .holding(append.entity(), first, tail)
+                .thenCompose(partition -> announcements.confirm(append.entity(), first, partition.bucket(), 0))
+                .<AppendResult>thenApply(confirmed -> new Appended(append.lastRevision()))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(unresolved(append, unwrap(failure))));
+    }
+
+    /**
+     * Determines the outcome of an append that was sent, by repeating it. Of all failures, only a missing response justifies another
+     * attempt.
+     */
+    private CompletableFuture<AppendResult> resolve(Append append, Throwable last, long since, int tries) {
+        if (System.nanoTime() - since > settings.resolveTimeout().toNanos())
+            return CompletableFuture.failedFuture(new OutcomeUnknown(
+                    "Cassandra did not confirm whether " + append.entity() + " is at revision " + append.lastRevision(),
+                    unwrap(last)));
+        return attempt(append)
+                .handle((result, failure) -> {
+                    if (failure == null && result.isPresent()) return CompletableFuture.completedFuture(result.get());
+                    forget(append.entity());
+                    if (failure != null && !RequestFailure.isTransient(unwrap(failure)))
+                        return CompletableFuture.<AppendResult>failedFuture(unresolved(append, unwrap(failure)));
+                    // NotServing only means that requests are refused while the cluster does not answer. The cause to
+                    // report is the request that got no response.
+                    var why = failure == null || unwrap(failure) instanceof NotServing ? last : failure;
+                    return later(tries).thenCompose(paused -> resolve(append, why, since, tries + 1));
+                })
+                .thenCompose(next -> next);
+    }
+
+    /**
+     * Converts a failure that another attempt cannot resolve. Damaged records are reported as such. Otherwise, the append may still have
+     * been stored.
+     */
+    private static RuntimeException unresolved(Append append, Throwable cause) {
+        if (cause instanceof DamagedRecord damaged) return damaged;
+        return new OutcomeUnknown(
+                "cannot determine whether " + append.entity() + " is at revision " + append.lastRevision() + ": "
+                        + cause.getMessage(),
+                cause);
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        var cause = Failures.cause(failure);
+        return cause instanceof Uncertain uncertain ? Failures.cause(uncertain.cause) : cause;
+    }
+
+    /** Appends after this tail, which this store has recovered. */
+    private CompletableFuture<Optional<AppendResult>> write(Append append, PartitionState tail) {
+        if (tail.exists() && !tail.isFull(settings)) return add(append, tail);
+        return begin(append, tail)
+                .thenCompose(after -> after.isPresent()
+                        ? confirm(append, after.get())
+                        : CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /** Inserts the events without a condition. The append is acknowledged only after a check for fences. */
+    private CompletableFuture<Optional<AppendResult>> add(Append append, PartitionState tail) {
+        return permit.check(append.entity())
+                .thenCompose(permitted -> announcements.announce(append.entity(), tail))
+                .thenCompose(epoch -> add(append, tail, epoch));
+    }
+
+    private CompletableFuture<Optional<AppendResult>> add(Append append, PartitionState tail, long epoch) {
+        var entity = append.entity();
+        var hold = fences.find(entity);
+        // A reader of the feed may have taken over the entity meanwhile, with events that this append does not expect.
+        if (hold == null || hold.tail() != tail) return CompletableFuture.completedFuture(Optional.empty());
+        var after = tail.added(append, epoch);
+        return inDoubt(requests.send(cql.add(append, after))).thenCompose(added -> {
+            // Both reads must begin after the insert, but need not wait for each other.
+            var confirmed = confirm(append, after);
+            return fences.check()
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new Uncertain(failure)))
+                    .thenCompose(checked -> {
+                        if (!fences.move(entity, hold, after))
+                            throw new Uncertain(new NotServing("another node has taken over " + entity));
+                        partitions.remember(entity, after);
+                        return confirmed;
+                    });
+        });
+    }
+
+    /** Makes the first append of a partition, after sealing the previous partition. */
+    private CompletableFuture<Optional<PartitionState>> begin(Append append, PartitionState tail) {
+        if (!tail.exists()) return agreeOn(append, tail);
+        var sealed = tail.isSealed() ? CompletableFuture.completedFuture(true) : seal(append.entity(), tail);
+        // Reads the partition again, because the next one must include all deletions up to the seal.
+        return sealed.thenCompose(isSealed -> isSealed
+                ? partitions.at(append.entity(), tail.bucket()).thenCompose(last -> agreeOn(append, last.next()))
+                : CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    private CompletableFuture<Optional<PartitionState>> agreeOn(Append append, PartitionState tail) {
+        return announcements.announce(append.entity(), tail).thenCompose(epoch -> agreeOn(append, tail, epoch));
+    }
+
+    private CompletableFuture<Optional<PartitionState>> agreeOn(Append append, PartitionState tail, long epoch) {
+        var entity = append.entity();
+        var hold = fences.begin(entity);
+        var after = tail.afterConditionalWrite(append, epoch, fences.self());
+        return inDoubt(conditionalWrites.agree(entity, tail, cql.append(append, tail, after)))
+                .thenApply(isCommitted -> {
+                    if (!isCommitted) return Optional.empty();
+                    fences.move(entity, hold, after);
+                    partitions.remember(entity, after);
+                    return Optional.of(after);
+                });
+    }
+
+    private CompletableFuture<Boolean> seal(String entity, PartitionState tail) {
+        fences.release(entity);
+        var after = tail.afterConditionalWrite(true, tail.deleted(), fences.self());
+        return inDoubt(conditionalWrites.agree(entity, tail, cql.agree(entity, tail, after)));
+    }
+
+    /** Confirms the announcement of an append that is stored in this partition, under the partition's epoch. */
+    private CompletableFuture<Optional<AppendResult>> confirm(Append append, PartitionState tail) {
+        return announcements
+                .confirm(append.entity(), append.expectedRevision() + 1, tail.bucket(), tail.epoch())
+                .thenApply(confirmed -> Optional.of(new Appended(append.lastRevision())));
+    }
+
+    private void forget(String entity) {
+        partitions.forget(entity);
+        fences.release(entity);
+    }
+
+    /**
+     * Marks writes without a response as uncertain. Seals are handled like appends, because another node may still complete either of them.
+     */
+    private static <T> CompletableFuture<T> inDoubt(CompletableFuture<T> written) {
+        return written.exceptionallyCompose(failure -> {
+            var cause = Failures.cause(failure);
+            return CompletableFuture.failedFuture(
+                    RequestFailure.of(cause) == RequestFailure.UNCERTAIN ? new Uncertain(cause) : cause);
+        });
+    }
+
+    private static CompletableFuture<Void> later(int tries) {
+        var most = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(tries, 10));
+        var pause = ThreadLocalRandom.current().nextLong(most / 2, most);
+        return Requests.after(pause);
+    }
+
+    /** A write that was sent and got no response. */
+    private static final class Uncertain extends RuntimeException {
+        private final Throwable cause;
+
+        Uncertain(Throwable cause) {
+            super(cause);
+            this.cause = cause;
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package dev.parvi.persistence.cassandra.history;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.parvi.entity.NotServing;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes conditional writes: lightweight transactions at the end of a history, each after a fence against the owner. A store appends only
+ * after a conditional write of its own. That write permanently decides which earlier plain appends are kept.
+ */
+public final class ConditionalWrites {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.ConditionalWrites");
+    private static final int TRIES_MAX = 10;
+    private static final long PAUSE_MILLIS = 500;
+
+    private final Requests requests;
+    private final Cql cql;
+    private final Partitions partitions;
+    private final Fences fences;
+    private final Announcements announcements;
+    private final WritePermit permit;
+
+    public ConditionalWrites(
+            Requests requests,
+            Cql cql,
+            Partitions partitions,
+            Fences fences,
+            Announcements announcements,
+            WritePermit permit) {
+        this.permit = permit;
+        this.requests = requests;
+        this.cql = cql;
+        this.partitions = partitions;
+        this.fences = fences;
+        this.announcements = announcements;
+    }
+
+    /**
+     * Returns whether the write was applied, which it is if the partition is still in this state. Sends nothing before the fence is
+     * written.
+     */
+    CompletableFuture<Boolean> agree(String entity, PartitionState tail, Statement<?> change) {
+        return raise(entity, tail)
+                .thenCompose(raised -> permit.check(entity))
+                .thenCompose(permitted -> requests.send(change))
+                .thenApply(Requests::isApplied);
+    }
+
+    /** Returns the end of the history for a caller that will append to it. This store then owns the entity, if it has events. */
+    public CompletableFuture<PartitionState> recover(String entity) {
+        var hold = fences.find(entity);
+        if (hold == null) return takeOver(entity, 1);
+        return fences.check()
+                .thenCompose(checked -> fences.find(entity) == hold
+                        ? CompletableFuture.completedFuture(hold.tail())
+                        : takeOver(entity, 1));
+    }
+
+    /** Returns the head, which may be a moment old. The owner needs no read of the entity, because another writer must first write a fence. */
+    public CompletableFuture<Long> recentHead(String entity) {
+        var checked = owns(entity) ? fences.checkRecently() : CompletableFuture.<Void>completedFuture(null);
+        return checked.thenCompose(done -> {
+                    var hold = fences.find(entity);
+                    return hold == null ? read(entity, Long.MAX_VALUE) : CompletableFuture.completedFuture(hold.tail());
+                })
+                .thenApply(PartitionState::head);
+    }
+
+    /** Returns whether this store has made the last conditional write to the entity, as far as it knows. */
+    public boolean owns(String entity) {
+        return fences.find(entity) != null;
+    }
+
+    /** Returns the end of the history for readers, at least up to this revision, without events that may still be discarded. */
+    public CompletableFuture<PartitionState> read(String entity, long revision) {
+        return partitions.reaching(entity, revision).thenCompose(tail -> read(entity, revision, tail, 1));
+    }
+
+    private CompletableFuture<PartitionState> read(String entity, long revision, PartitionState tail, int tries) {
+        var last = Math.min(revision, tail.head());
+        var term = tail.term();
+        if (!tail.isUncertain(last) || fences.hasAcknowledged(entity, tail.bucket(), term, last))
+            return CompletableFuture.completedFuture(tail);
+        if (tries > TRIES_MAX)
+            return CompletableFuture.failedFuture(new NotServing("other nodes take over " + entity + " continuously"));
+        return findAdded(entity, tail)
+                .thenCompose(added -> added.isEmpty()
+                        ? readAgain(entity, revision, tail, true, tries)
+                        : keeps(entity, tail.bucket(), term, last)
+                                .thenCompose(isKept -> isKept
+                                        ? CompletableFuture.completedFuture(tail)
+                                        : readAgain(entity, revision, tail, false, tries)));
+    }
+
+    /** Reads the tail again. If the term is unchanged, the missing events were never acknowledged. */
+    private CompletableFuture<PartitionState> readAgain(
+            String entity, long revision, PartitionState tail, boolean isMissing, int tries) {
+        return partitions
+                .fresh(entity)
+                .thenCompose(fresh -> isMissing && fresh.isIn(tail.bucket(), tail.term())
+                        ? CompletableFuture.completedFuture(tail.withoutLast())
+                        : read(entity, revision, fresh, tries + 1));
+    }
+
+    /**
+     * Returns whether events that were added in this term, and read from a quorum, are certain to be kept. A store that starts a takeover
+     * from now on finds them. A store that started one before may have missed them. In that case, the result is false, and is returned
+     * after the takeover was decided.
+     */
+    public CompletableFuture<Boolean> keeps(String entity, long bucket, Term term, long revision) {
+        return fences.hasAcknowledged(entity, bucket, term, revision)
+                ? CompletableFuture.completedFuture(true)
+                : keeps(entity, bucket, term, false);
+    }
+
+    private CompletableFuture<Boolean> keeps(String entity, long bucket, Term term, boolean hasWaited) {
+        return requests.send(cql.findTerm(entity, bucket)).thenCompose(rows -> {
+            var row = rows.one();
+            if (row == null || !Cql.term(row).equals(term)) return CompletableFuture.completedFuture(false);
+            if (row.getLong("taken") < term.number()) return CompletableFuture.completedFuture(true);
+            return hasWaited
+                    ? settle(entity, bucket, term).thenApply(settled -> false)
+                    : Requests.after(PAUSE_MILLIS).thenCompose(paused -> keeps(entity, bucket, term, true));
+        });
+    }
+
+    /**
+     * Ends this term after another store started to end it and did not finish. The node that serves the entity then takes it over again.
+     */
+    private CompletableFuture<Void> settle(String entity, long bucket, Term term) {
+        return partitions
+                .fresh(entity)
+                .thenCompose(tail -> tail.isIn(bucket, term) && !tail.isSealed()
+                        ? takeOver(entity, tail).thenApply(after -> null)
+                        : CompletableFuture.<Void>completedFuture(null));
+    }
+
+    private CompletableFuture<PartitionState> takeOver(String entity, int tries) {
+        if (tries > TRIES_MAX)
+            return CompletableFuture.failedFuture(new NotServing("other nodes write to " + entity + " continuously"));
+        return partitions.fresh(entity).thenCompose(tail -> {
+            // There are no plain appends to a missing or a sealed partition.
+            if (!tail.exists() || tail.isSealed()) return CompletableFuture.completedFuture(tail);
+            return takeOver(entity, tail)
+                    .thenCompose(after -> after.isPresent()
+                            ? CompletableFuture.completedFuture(after.get())
+                            : takeOver(entity, tries + 1));
+        });
+    }
+
+    /** Returns an empty result if another store was faster. */
+    private CompletableFuture<Optional<PartitionState>> takeOver(String entity, PartitionState tail) {
+        var hold = fences.begin(entity);
+        return permit.check(entity)
+                .thenCompose(permitted -> take(entity, tail))
+                .thenCompose(taken -> findAdded(entity, tail))
+                .thenCompose(added -> decide(entity, tail, added))
+                .thenApply(decided -> {
+                    decided.ifPresent(after -> {
+                        if (!after.isSealed()) fences.move(entity, hold, after);
+                        partitions.remember(entity, after);
+                    });
+                    return decided;
+                });
+    }
+
+    /** Ensures that the owner finds a fence if it appends to this tail, and that no feed delivers events that may be discarded. */
+    private CompletableFuture<Void> take(String entity, PartitionState tail) {
+        // Partitions of older releases have no plain appends.
+        return tail.term().equals(Term.NONE)
+                ? raise(entity, tail)
+                : raise(entity, tail).thenCombine(requests.send(cql.take(entity, tail)), (raised, taken) -> raised);
+    }
+
+    /**
+     * Commits whether the last append is kept. Returns an empty result if another store was faster. An append that is kept is first
+     * announced again, because a feed may have read its epoch before the events existed.
+     */
+    private CompletableFuture<Optional<PartitionState>> decide(String entity, PartitionState tail, List<Row> added) {
+        if (added.isEmpty()) return decide(entity, tail, after(entity, tail, added), added);
+        return announcements
+                .announce(entity, tail)
+                .thenCompose(epoch -> decide(entity, tail, after(entity, tail.announcedIn(epoch), added), added))
+                .thenCompose(after -> after.isEmpty()
+                        ? CompletableFuture.completedFuture(after)
+                        : announcements
+                                .confirm(
+                                        entity,
+                                        tail.from(),
+                                        tail.bucket(),
+                                        after.get().epoch())
+                                .thenApply(confirmed -> after));
+    }
+
+    private CompletableFuture<Optional<PartitionState>> decide(
+            String entity, PartitionState tail, PartitionState after, List<Row> added) {
+        return requests.send(cql.repeat(entity, tail, after, added))
+                .thenApply(rows -> Requests.isApplied(rows) ? Optional.of(after) : Optional.empty());
+    }
+
+    private CompletableFuture<Void> raise(String entity, PartitionState tail) {
+        return fences.raise(entity, tail)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new NotServing(
+                        "Cassandra did not store the fence for " + entity + ": " + failure.getMessage(), failure)));
+    }
+
+    /**
+     * Returns the events of the last plain append, or none if a quorum does not have all of them. In that case, the append has not been
+     * acknowledged, and will not be once the fence is written.
+     */
+    public CompletableFuture<List<Row>> findAdded(String entity, PartitionState tail) {
+        if (!tail.cas().isPlain()) return CompletableFuture.completedFuture(List.of());
+        return requests.sendForAll(cql.findAdded(entity, tail)).thenApply(rows -> {
+            // If a revision was discarded and used again, a replica may still have the old event.
+            var added = rows.stream()
+                    .filter(row -> tail.isOfTerm(row.getLong("number"), row.getLong("time")))
+                    .toList();
+            return added.size() == tail.lastCount() ? added : List.of();
+        });
+    }
+
+    private PartitionState after(String entity, PartitionState tail, List<Row> added) {
+        if (tail.cas().isPlain() && added.isEmpty())
+            LOG.info("{}: the append from revision {} on never reached a quorum and is discarded", entity, tail.from());
+        return tail.takenOver(!added.isEmpty(), fences.self());
+    }
+}

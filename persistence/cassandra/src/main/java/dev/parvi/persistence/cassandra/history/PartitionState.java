@@ -1,0 +1,255 @@
+package dev.parvi.persistence.cassandra.history;
+
+import dev.parvi.persistence.EventLog.Append;
+import dev.parvi.persistence.cassandra.connection.CassandraSettings;
+import java.util.UUID;
+
+/**
+ * The state of one partition of an entity's history when it was read. The state of the last partition, the tail, contains the end of the
+ * history. The methods that return another state compute the effect of a write, and have no side effects: {@code WriteProtocolTest} runs
+ * them in a model.
+ */
+public final class PartitionState {
+    /** The state of an entity without events. */
+    static final PartitionState NONE = missing(0);
+
+    private final Draft is;
+
+    private PartitionState(Draft is) {
+        this.is = is;
+    }
+
+    /** Returns the state of a partition that does not exist. */
+    static PartitionState missing(long bucket) {
+        var missing = new Draft();
+        missing.bucket = bucket;
+        return new PartitionState(missing);
+    }
+
+    /** Creates the state from the committed columns. Some of them are outdated if the owner has appended plainly since. */
+    static PartitionState read(Draft committed) {
+        if (committed.cas.isPlain()) {
+            var plain = committed.cas.plain();
+            committed.head = plain.head();
+            committed.bytes = plain.bytes();
+            committed.epoch = plain.epoch();
+            committed.from = plain.from();
+        }
+        return new PartitionState(committed);
+    }
+
+    /** Returns the partition's number, from 0. */
+    public long bucket() {
+        return is.bucket;
+    }
+
+    /** Returns false for a partition that the next append creates. */
+    boolean exists() {
+        return is.cas.head() != null;
+    }
+
+    /** Returns the revision of the partition's first event. */
+    public long first() {
+        return is.first;
+    }
+
+    /** Returns the revision of the entity's last event, 0 if it has none. */
+    public long head() {
+        return is.head;
+    }
+
+    /** Returns the total size of the partition's events. */
+    long bytes() {
+        return is.bytes;
+    }
+
+    /** Returns whether the next append must start a new partition. */
+    public boolean isSealed() {
+        return is.isSealed;
+    }
+
+    /** Returns the revision up to which the entity's events were deleted. */
+    public long deleted() {
+        return is.deleted;
+    }
+
+    /** Returns the feed's epoch in which the last append was announced, 0 if there is none. */
+    long epoch() {
+        return is.epoch;
+    }
+
+    /** Returns the revision of the last append's first event. */
+    public long from() {
+        return is.from;
+    }
+
+    /** Returns the condition of the next conditional write. */
+    public CasState cas() {
+        return is.cas;
+    }
+
+    public Term term() {
+        return is.cas.term();
+    }
+
+    /** Returns the partition after this one, which must be sealed. */
+    PartitionState next() {
+        var next = new Draft(is);
+        next.bucket++;
+        next.first = is.head + 1;
+        next.bytes = 0;
+        next.isSealed = false;
+        next.cas = CasState.NOTHING;
+        return new PartitionState(next);
+    }
+
+    /** Returns the state after a conditional write by this store that stores the append under this epoch. */
+    PartitionState afterConditionalWrite(Append append, long epoch, UUID self) {
+        var after = after(append, epoch);
+        after.cas = is.cas.committed(append.lastRevision(), self);
+        return new PartitionState(after);
+    }
+
+    /** Returns the state after a plain append by the owner. */
+    PartitionState added(Append append, long epoch) {
+        var after = after(append, epoch);
+        after.cas = is.cas.added(PlainHead.of(term(), new PartitionState(after)));
+        return new PartitionState(after);
+    }
+
+    private Draft after(Append append, long epoch) {
+        var after = new Draft(is);
+        after.head = append.lastRevision();
+        after.bytes += append.sizeBytes();
+        after.isSealed = false;
+        after.epoch = epoch;
+        after.from = append.expectedRevision() + 1;
+        after.isAnnounced = true;
+        return after;
+    }
+
+    /** Returns the state after the last append was announced again in this epoch. */
+    PartitionState announcedIn(long laterEpoch) {
+        var after = new Draft(is);
+        after.epoch = laterEpoch;
+        after.isAnnounced = true;
+        return new PartitionState(after);
+    }
+
+    /** Returns the state after a conditional write by this store that changes the seal and the deletion mark, but no events. */
+    PartitionState afterConditionalWrite(boolean isSealed, long deleted, UUID self) {
+        var after = new Draft(is);
+        after.isSealed = isSealed;
+        after.deleted = deleted;
+        after.cas = is.cas.committed(is.head, self);
+        return new PartitionState(after);
+    }
+
+    /** Returns the state after a conditional write by this store that moves the head past events which count as deleted. */
+    PartitionState skippedTo(long revision, UUID self) {
+        var after = new Draft(is);
+        after.head = revision;
+        after.from = revision + 1;
+        return new PartitionState(after).afterConditionalWrite(true, revision, self);
+    }
+
+    /** Returns the state without the last append. The append before it was acknowledged, so the feed is certain to find that one. */
+    PartitionState withoutLast() {
+        var before = new Draft(is);
+        before.head = is.from - 1;
+        before.isAnnounced = true;
+        return new PartitionState(before);
+    }
+
+    /**
+     * Returns the state after a takeover by this store. Committed events are kept. The last plain append is kept if a quorum has it.
+     * Otherwise, it is discarded, and was never acknowledged.
+     */
+    PartitionState takenOver(boolean isLastThere, UUID self) {
+        // Version 2 deleted the keys of a partition with a timestamp of the clock, which hides keys that are added
+        // plainly.
+        var mustSeal = is.cas.term().equals(Term.NONE) && is.deleted >= is.first;
+        var kept = isLastThere || !is.cas.isPlain() ? this : withoutLast();
+        return kept.afterConditionalWrite(mustSeal, is.deleted, self);
+    }
+
+    /** Returns the number of events in the last append. */
+    long lastCount() {
+        return is.head - is.from + 1;
+    }
+
+    /**
+     * Returns whether an event with this timestamp was added plainly in this term. A replica may still have an event that was discarded
+     * earlier.
+     */
+    boolean isOfTerm(long revision, long timestamp) {
+        return timestamp == term().timestamp(revision);
+    }
+
+    /** Returns whether this state is newer than the other one. Histories only grow, except for events that a conditional write discards. */
+    boolean isNewerThan(PartitionState other) {
+        if (is.bucket != other.is.bucket) return is.bucket > other.is.bucket;
+        var terms = Long.compare(term().number(), other.term().number());
+        return terms != 0 ? terms > 0 : is.head > other.is.head;
+    }
+
+    /** Returns whether this event was added plainly and may not have reached a quorum. The next recovery decides. */
+    public boolean isUncertain(long revision) {
+        return is.cas.isPlain() && is.from <= revision && revision <= is.head;
+    }
+
+    /**
+     * Returns the first revision of the next announcement. Events from this revision on may not have been announced in a closed epoch yet.
+     */
+    long firstUnannounced() {
+        return is.isAnnounced ? is.head + 1 : is.from;
+    }
+
+    /** Returns the partition that contains {@link #firstUnannounced}. An append is never split between two partitions. */
+    long unannouncedBucket() {
+        return firstUnannounced() < is.first ? is.bucket - 1 : is.bucket;
+    }
+
+    boolean isFull(CassandraSettings settings) {
+        return exists()
+                && (is.isSealed
+                        || is.head - is.first + 1 >= settings.bucketEventsMax()
+                        || is.bytes >= settings.bucketBytesMax());
+    }
+
+    /** Returns whether this is the given partition, without a conditional write since the given term began. */
+    boolean isIn(long bucket, Term term) {
+        return is.bucket == bucket && term().equals(term);
+    }
+
+    /** A mutable state for construction. Every number is set by its name, because most of them could be confused. */
+    static final class Draft {
+        long bucket;
+        long first = 1;
+        long head;
+        long bytes;
+        boolean isSealed;
+        long deleted;
+        long epoch;
+        long from = 1;
+        /** Whether the feed is certain to find the last append. */
+        boolean isAnnounced = true;
+
+        CasState cas = CasState.NOTHING;
+
+        Draft() {}
+
+        private Draft(Draft before) {
+            bucket = before.bucket;
+            first = before.first;
+            head = before.head;
+            bytes = before.bytes;
+            isSealed = before.isSealed;
+            deleted = before.deleted;
+            epoch = before.epoch;
+            from = before.from;
+            isAnnounced = before.isAnnounced;
+            cas = before.cas;
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package dev.parvi.persistence.cassandra.history;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import dev.parvi.persistence.EntityListing.EntityExtent;
+import dev.parvi.persistence.EntityListing.EntityPage;
+import dev.parvi.persistence.EventStore.LostCursor;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Lists entities in the order of the tokens of their first partitions, which are never deleted. An entity can only be missed if two
+ * partitions have the same token and are separated by the end of a page. Among 100 million partitions, the probability that any two have
+ * the same token is 1 in 4,000.
+ */
+public final class RingWalk {
+    private final Requests requests;
+    private final Cql cql;
+    private final Partitions partitions;
+
+    public RingWalk(Requests requests, Cql cql, Partitions partitions) {
+        this.requests = requests;
+        this.cql = cql;
+        this.partitions = partitions;
+    }
+
+    public CompletableFuture<EntityPage> page(String prefix, String cursor, int max) {
+        long place;
+        try {
+            place = cursor.isEmpty() ? Long.MIN_VALUE : Long.parseLong(cursor);
+        } catch (NumberFormatException wrong) {
+            return CompletableFuture.failedFuture(new LostCursor(cursor, "it is not a Cassandra token"));
+        }
+        return requests.sendForAll(cql.findPartitions(place, max)).thenCompose(rows -> {
+            var next = rows.size() < max
+                    ? ""
+                    : Long.toString(rows.get(rows.size() - 1).getLong("place"));
+            return extents(rows.stream()
+                            .filter(row -> row.getLong("bucket") == 0)
+                            .filter(row ->
+                                    String.valueOf(row.getString("entity")).startsWith(prefix))
+                            .filter(row -> !row.isNull("head"))
+                            .toList())
+                    .thenApply(found -> new EntityPage(found, next));
+        });
+    }
+
+    private CompletableFuture<List<EntityExtent>> extents(List<Row> firstPartitions) {
+        var found = firstPartitions.stream().map(this::extent).toList();
+        return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new))
+                .thenApply(done -> found.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** Returns the extent of an entity. A sealed partition does not contain the entity's head, so the last one is read. */
+    private CompletableFuture<EntityExtent> extent(Row row) {
+        var entity = String.valueOf(row.getString("entity"));
+        var first = Cql.tail(0, row);
+        var last = first.isSealed() ? partitions.last(entity) : CompletableFuture.completedFuture(first);
+        return last.thenApply(tail -> new EntityExtent(entity, tail.head(), tail.deleted()));
+    }
+}

@@ -1,0 +1,90 @@
+/**
+ * Stores the events and snapshots of entities: appends, fencing, reads and deletions. Start with {@code CassandraAppends}. Not for applications.
+ *
+ * <p>A lightweight transaction for every append would be safe and simple, but costs about ten times as much as a plain insert. Most appends
+ * come from the one node that serves the entity. That node therefore takes over the entity with one transaction, and then inserts events
+ * plainly. This page explains why two owners still never store the same revision, and why no acknowledged event is lost. {@code
+ * WriteProtocolTest} checks the protocol in a model that runs the decisions of {@link dev.parvi.persistence.cassandra.history.PartitionState}.
+ *
+ * <h2>Terms</h2>
+ *
+ * <ul>
+ *   <li><b>Partition.</b> A history is a chain of bounded partitions, numbered from 0. All but the last one, the tail, are sealed.
+ *       Static columns contain the start and the end of a partition. They are written with the events, in one mutation of one partition,
+ *       which a replica applies completely or not at all.
+ *   <li><b>Conditional write.</b> A lightweight transaction on one partition. Its condition is that the columns {@code head}, {@code turn}
+ *       and {@code plain} still have the values that were read at SERIAL. A change that was made by a conditional write is committed.
+ *   <li><b>Term.</b> The number of conditional writes to a partition, in the column {@code turn}. Each of them starts a term.
+ *   <li><b>Owner.</b> The store that made the last conditional write. A store that is reopened is a different owner.
+ *   <li><b>Plain append.</b> An insert by the owner, at a quorum. It also writes the column {@code plain}: the term and the new head.
+ *   <li><b>Fence.</b> A row, written at a quorum and addressed to an owner. It names an entity that another store is about to take over.
+ * </ul>
+ *
+ * <h2>Writes</h2>
+ *
+ * <p><b>An owner appends</b> ({@code CassandraAppends}): it inserts the events and waits for a quorum. It then checks for fences at a
+ * quorum, and acknowledges the append only if no fence names the entity. One check serves all appends that wait for one.
+ *
+ * <p><b>Another store takes over</b> ({@code ConditionalWrites}) in four steps:
+ *
+ * <ol>
+ *   <li>It reads the tail at SERIAL.
+ *   <li>It writes a fence, and waits until a quorum has it.
+ *   <li>It reads the events of the last plain append at a quorum. If all of them exist, the append is kept. Otherwise, it is discarded.
+ *   <li>It commits the result with a conditional write, which starts a new term. This writes the head, and the kept events again.
+ * </ol>
+ *
+ * <h2>Invariants</h2>
+ *
+ * <ol>
+ *   <li><b>An acknowledged append is kept.</b> Its events were at a quorum before the owner checked for fences. If the owner found none,
+ *       then no fence was at a quorum when the check began. A store that takes over therefore reads the tail's events after the insert, and
+ *       finds them. If its first step preceded the insert, the condition of the last step fails on {@code plain}, and it starts again.
+ *   <li><b>At most one append is undecided.</b> An owner sends the next append only after the previous one was acknowledged ({@code
+ *       PerEntityQueue}). A new owner therefore decides about one append at most.
+ *   <li><b>Discarded events do not return.</b> The timestamps of plain writes are not times. They grow with term and revision, and are
+ *       lower than those of all conditional writes. A mutation of an old term that arrives late, through a hint or a repair, does not
+ *       replace existing values, and events after the head are ignored.
+ *   <li><b>An owner that finds a fence decides nothing itself.</b> It takes over the entity again, and then compares the writer and the
+ *       bytes at the revisions of its append. If they differ, the append was fenced.
+ *   <li><b>A store appends only to a history that it owns.</b> It becomes the owner by its own conditional write, before the entity is
+ *       served.
+ * </ol>
+ *
+ * <p>Seals, deletions and the first append of a partition are conditional writes. Against another owner they also need a fence, because a
+ * condition cannot stop a plain insert that is already in flight.
+ *
+ * <h2>Removed nodes</h2>
+ *
+ * <p>A node that is paused after its check of the roster ({@code WritePermit}) may store one append after its removal, which it does not
+ * acknowledge. If the entity has events, the takeover keeps or discards that append for good. A new entity has no owner to fence, so its next
+ * owner reads the head before each answer without events, until its own first append ({@code Sequencer.expectLateAppend}).
+ *
+ * <h2>Lost responses</h2>
+ *
+ * <p>A request that timed out may have been executed, or may still be. The store takes over the entity, which settles the outcome, and
+ * appends again if the revision is free. Callers get {@code OutcomeUnknown} only if the cluster does not answer for {@code
+ * resolve-timeout}. {@code Requests.RequestFailure} lists the failures that prove that nothing was written.
+ *
+ * <h2>Readers</h2>
+ *
+ * <p>A reader may see the last plain append before it is decided, and copy it to more replicas by read repair. It therefore returns such an
+ * event only after it has found it at a quorum <i>and</i> then verified that no store is about to end the term: a store that takes over
+ * writes the column {@code taken} before its third step. Otherwise, the reader waits, and ends the term itself if no other store does.
+ *
+ * <h2>Time</h2>
+ *
+ * <p>Clocks do not order events. One duration matters: a fence is written once, and can be lost with a server that fails permanently. An
+ * owner therefore gives up all its entities if it has not checked for fences for a time that is shorter than the replacement of a server
+ * takes ({@code Fences}). Beyond that, the store relies on what Cassandra requires of its operators: a repair after a server was replaced,
+ * and commit logs that are synced before an acknowledgement.
+ *
+ * <h2>The change feed and snapshots</h2>
+ *
+ * <p>Before an append, {@code Announcements} announces the entity in {@linkplain dev.parvi.persistence.cassandra.epochs an epoch} of the change
+ * feed. Snapshots are plain writes, because the loss of a snapshot costs only time.
+ */
+@NullMarked
+package dev.parvi.persistence.cassandra.history;
+
+import org.jspecify.annotations.NullMarked;

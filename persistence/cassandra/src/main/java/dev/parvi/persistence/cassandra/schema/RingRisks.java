@@ -1,0 +1,155 @@
+package dev.parvi.persistence.cassandra.schema;
+
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
+import dev.parvi.persistence.RiskKind;
+import dev.parvi.persistence.cassandra.connection.CassandraSettings;
+import dev.parvi.protobuf.Risk;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Tests the settings of the servers that could lose acknowledged events although the store works correctly. All methods block. */
+public final class RingRisks {
+    private static final int REPLICAS = 3;
+
+    private final CqlSession session;
+    private final String keyspace;
+    private final CassandraSettings.Scope scope;
+
+    public RingRisks(CqlSession session, String keyspace, CassandraSettings.Scope scope) {
+        this.scope = scope;
+        this.session = session;
+        this.keyspace = keyspace;
+    }
+
+    public List<Risk> all() {
+        var risks = new ArrayList<>(commitLogs());
+        risks.add(replication());
+        for (var node : RingChecks.nodes(session)) ask("the clock of " + node.getEndPoint(), risks, () -> clock(node));
+        if (scope == CassandraSettings.Scope.GLOBAL
+                && session.getMetadata().getNodes().size()
+                        > RingChecks.nodes(session).size())
+            risks.add(RiskKind.UNCHECKED.found(
+                    "the commit logs and clocks of other datacenters are not tested",
+                    "Compare their settings, and accept this risk."));
+        if (replicas(any -> true) > 1) ask("the time of the last repair", risks, () -> Optional.of(repairs()));
+        return risks;
+    }
+
+    private static void ask(String about, List<Risk> risks, Supplier<Optional<Risk>> test) {
+        try {
+            test.get().ifPresent(risks::add);
+        } catch (DriverException failure) {
+            risks.add(
+                    RiskKind.UNCHECKED.found(
+                            about + " cannot be read (" + failure.getMessage() + ")",
+                            "All servers must run, and Parvi's role needs SELECT on system_views.settings and system_distributed."));
+        }
+    }
+
+    List<Risk> commitLogs() {
+        var risks = new ArrayList<Risk>();
+        for (var node : RingChecks.nodes(session))
+            ask("commitlog_sync of " + node.getEndPoint(), risks, () -> commitLog(node));
+        if (!session.getMetadata().getKeyspace(keyspace).stream().allMatch(KeyspaceMetadata::isDurableWrites))
+            risks.add(RiskKind.UNSYNCED_COMMITS.found(
+                    "the keyspace " + keyspace
+                            + " bypasses the commit log: a killed server forgets acknowledged commands",
+                    "Alter it WITH durable_writes = true."));
+        return risks.isEmpty() ? List.of(RiskKind.UNSYNCED_COMMITS.absent("commits are synced to disk")) : risks;
+    }
+
+    private Optional<Risk> commitLog(Node node) {
+        return first("SELECT value FROM system_views.settings WHERE name = 'commitlog_sync'", node)
+                .filter(row -> "periodic".equals(row.getString(0)))
+                .map(row -> RiskKind.UNSYNCED_COMMITS.found(
+                        "commitlog_sync: periodic at " + node.getEndPoint()
+                                + ": a server that is killed or loses its power may forget what it acknowledged in the last ten seconds",
+                        "Set commitlog_sync: group and commitlog_sync_group_window: 10ms."));
+    }
+
+    private Optional<Risk> clock(Node node) {
+        var before = System.currentTimeMillis();
+        return first("SELECT toUnixTimestamp(now()) FROM system.local", node)
+                .map(row -> RiskKind.clockErrorMillis(row.getLong(0), before, System.currentTimeMillis()))
+                .filter(error -> error != 0)
+                .map(error -> RiskKind.CLOCKS.found(
+                        "the clock of Cassandra's server " + node.getEndPoint() + " differs by "
+                                + Math.abs(error) / 1_000 + " s: servers drop requests that seem too old",
+                        "Synchronize the clocks."));
+    }
+
+    private Optional<Row> first(String query, Node node) {
+        return Optional.ofNullable(
+                session.execute(SimpleStatement.newInstance(query).setNode(node))
+                        .one());
+    }
+
+    /** Returns the number of replicas that agree on a write. */
+    int replicas() {
+        var voting = voters().stream().map(Node::getDatacenter).toList();
+        return replicas(key -> key.equals("replication_factor") || voting.contains(key));
+    }
+
+    private int replicas(Predicate<String> counts) {
+        return session.getMetadata().getKeyspace(keyspace).stream()
+                .flatMap(found -> found.getReplication().entrySet().stream())
+                .filter(each -> counts.test(each.getKey()) && each.getValue().matches("\\d+"))
+                .mapToInt(each -> Integer.parseInt(each.getValue()))
+                .sum();
+    }
+
+    private List<Node> voters() {
+        return scope == CassandraSettings.Scope.GLOBAL
+                ? List.copyOf(session.getMetadata().getNodes().values())
+                : RingChecks.nodes(session);
+    }
+
+    Risk replication() {
+        var replicas = replicas();
+        var servers = voters().size();
+        return Math.min(replicas, servers) >= REPLICAS
+                ? RiskKind.SINGLE_COPY.absent("the keyspace has " + replicas + " replicas")
+                : RiskKind.SINGLE_COPY.found(
+                        "the keyspace " + keyspace + " has " + replicas + " replicas on " + servers
+                                + " servers: the loss of one server stops the service, or loses acknowledged commands",
+                        "Use three servers and three replicas, and repair after the change.");
+    }
+
+    /** A replica that has missed a deletion brings the data back once the others have dropped its tombstone. */
+    private Risk repairs() {
+        var grace = session.execute(
+                        "SELECT gc_grace_seconds FROM system_schema.tables WHERE keyspace_name = ? AND table_name = 'event'",
+                        keyspace)
+                .one();
+        var seconds = grace == null ? 0 : grace.getInt(0);
+        var since = Instant.now().minusSeconds(seconds);
+        var created = session.execute(SimpleStatement.newInstance(
+                                "SELECT WRITETIME(value) FROM " + keyspace + ".meta WHERE name = 'electorate'")
+                        .setConsistencyLevel(ConsistencyLevel.LOCAL_ONE))
+                .one();
+        if (created != null && created.getLong(0) / 1_000 > since.toEpochMilli())
+            return RiskKind.NO_REPAIR.absent("the keyspace is too new to need a repair");
+        var recent = session.execute(SimpleStatement.newInstance(
+                        "SELECT finished_at FROM system_distributed.repair_history WHERE keyspace_name = ?"
+                                + " AND columnfamily_name = 'event' AND id > minTimeuuid(?) AND status = 'SUCCESS' LIMIT 1 ALLOW FILTERING",
+                        keyspace,
+                        since)
+                .setConsistencyLevel(ConsistencyLevel.ONE));
+        return recent.one() != null
+                ? RiskKind.NO_REPAIR.absent("at least one range of the keyspace was repaired within gc_grace_seconds")
+                : RiskKind.NO_REPAIR.found(
+                        "the keyspace " + keyspace + " has had no repair within its gc_grace_seconds of " + seconds
+                                + ": deleted data can return, and a lost server can take acknowledged commands with it",
+                        "Run nodetool repair --full on each server regularly.");
+    }
+}

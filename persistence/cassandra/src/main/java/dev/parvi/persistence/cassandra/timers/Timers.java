@@ -1,0 +1,303 @@
+package dev.parvi.persistence.cassandra.timers;
+
+import com.datastax.oss.driver.api.core.DriverTimeoutException;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
+import com.google.protobuf.ByteString;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.EventLog.Append;
+import dev.parvi.persistence.EventLog.AppendResult;
+import dev.parvi.persistence.EventLog.Appended;
+import dev.parvi.persistence.TimerStore;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.history.Histories;
+import dev.parvi.persistence.cassandra.history.WritePermit;
+import dev.parvi.persistence.cassandra.timers.OpenTimes.Place;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores timers with plain writes, whose timestamps grow with the revisions of the entity and of the owner. The changes of a worker that was
+ * replaced are therefore harmless even if they arrive late: the new worker makes the same changes, and these win.
+ *
+ * <p>Reads begin at a {@linkplain OpenTimes limit}, so that they need not skip all deleted rows. A late write of a replaced worker can land
+ * before that limit, above all if a clock that is far ahead has moved it. No timer depends on the limit, therefore: a sweep regularly reads
+ * the times before it in the background, and lowers it to the first timer that it finds.
+ */
+public final class Timers implements TimerStore {
+    /** A shorter period is not split, because its read has probably timed out for another reason. */
+    private static final long SPLIT_MILLIS_MIN = 60_000;
+
+    private final Requests requests;
+    private final TimerCql cql;
+    private final Function<Append, CompletableFuture<AppendResult>> append;
+    private final LongSupplier nanos;
+    private final WritePermit permit;
+    private final TimerSweep sweep;
+    private final Map<String, CompletableFuture<OpenTimes>> openTimes = new ConcurrentHashMap<>();
+
+    public Timers(
+            Requests requests,
+            TimerCql cql,
+            Function<Append, CompletableFuture<AppendResult>> append,
+            LongSupplier nanos,
+            WritePermit permit,
+            ScheduledExecutorService timer) {
+        this.sweep = new TimerSweep(timer);
+        this.permit = permit;
+        this.requests = requests;
+        this.cql = cql;
+        this.append = append;
+        this.nanos = nanos;
+    }
+
+    @Override
+    public CompletableFuture<AppendResult> change(Append events, List<Change> changes) {
+        var owner = events.entity();
+        return append.apply(events).thenCompose(result -> {
+            if (!(result instanceof Appended)) return CompletableFuture.completedFuture(result);
+            return openTimes(owner)
+                    .thenCompose(open -> change(owner, open, changes, events.lastRevision()))
+                    .thenApply(changed -> result);
+        });
+    }
+
+    private CompletableFuture<?> change(String owner, OpenTimes open, List<Change> changes, long number) {
+        var first = changes.stream()
+                .filter(change -> !change.isCancellation())
+                .mapToLong(Change::timeMillis)
+                .min();
+        if (first.isEmpty()) return Requests.forEach(changes, change -> change(owner, change, number));
+        var time = first.getAsLong();
+        return open.begin(time, number)
+                .map(limit -> requests.send(cql.moveDone(owner, limit)).thenAccept(stored -> open.onStored(limit)))
+                .orElseGet(() -> CompletableFuture.completedFuture(null))
+                .thenCompose(ready -> Requests.forEach(changes, change -> change(owner, change, number)))
+                .whenComplete((changed, failure) -> open.end(time));
+    }
+
+    private CompletableFuture<?> change(String owner, Change change, long number) {
+        if (change.name().equals(Change.ALL))
+            return requests.send(cql.cancelAll(owner, change.entity(), change.revision()));
+        if (change.isCancellation())
+            return requests.send(cql.cancel(owner, change.entity(), change.name(), change.revision(), number));
+        var timer = change.timer();
+        // A row by time without a timer would be taken for an old one and deleted, so the timer is stored first.
+        return send(cql.set(owner, timer, number), cql.addTime(owner, timer));
+    }
+
+    /** The deletion of a row by time hides every later write of that row, so the timer gets the first time that was not deleted. */
+    @Override
+    public CompletableFuture<Void> revive(String owner, Timer timer) {
+        return hasTime(owner, timer)
+                .thenCompose(isDue -> isDue ? CompletableFuture.completedFuture(null) : addFirstFreeTime(owner, timer));
+    }
+
+    private CompletableFuture<Void> addFirstFreeTime(String owner, Timer timer) {
+        return requests.send(cql.addTime(owner, timer))
+                .thenCompose(added -> hasTime(owner, timer))
+                .thenCompose(isDue -> isDue
+                        ? CompletableFuture.completedFuture(null)
+                        : addFirstFreeTime(owner, timer.at(timer.timeMillis() + 1)));
+    }
+
+    private CompletableFuture<Boolean> hasTime(String owner, Timer timer) {
+        return requests.send(cql.findTime(owner, timer)).thenApply(rows -> rows.one() != null);
+    }
+
+    /** The other process may have moved the limit. */
+    @Override
+    public void recover(String owner) {
+        openTimes.remove(owner);
+    }
+
+    @Override
+    public CompletableFuture<List<Timer>> due(String owner, long untilMillis, int max) {
+        return openTimes(owner).thenCompose(open -> {
+            var reading = open.read();
+            if (open.beginSweep(nanos.getAsLong())) sweep(owner, open, Math.min(reading.from.millis(), untilMillis));
+            return due(owner, reading.from, untilMillis, max, Purpose.SENDING).thenCompose(found -> {
+                var first = found.isEmpty() ? Place.before(untilMillis) : Place.of(found.get(0));
+                return open.advance(reading, first)
+                        .map(limit -> requests.send(cql.moveDone(owner, limit)).thenApply(moved -> found))
+                        .orElseGet(() -> CompletableFuture.completedFuture(found));
+            });
+        });
+    }
+
+    private void sweep(String owner, OpenTimes open, long endMillis) {
+        var unused = sweep.first((from, until) -> due(owner, Place.before(from), until, 1, Purpose.SENDING), endMillis)
+                .thenAccept(found -> found.forEach(timer -> open.lower(timer.timeMillis())))
+                .whenComplete((done, closed) -> open.endSweep());
+    }
+
+    /**
+     * Reads a long period in parts if Cassandra cannot skip its deleted rows within the time limit of one request.
+     */
+    private CompletableFuture<List<Timer>> due(String owner, Place from, long untilMillis, int max, Purpose purpose) {
+        return requests.send(cql.findTimes(owner, from, untilMillis, max))
+                .thenCompose(page -> due(owner, page, max, purpose, new ArrayList<>()))
+                .exceptionallyCompose(failure -> {
+                    var cause = Failures.cause(failure);
+                    var isLate = cause instanceof ReadTimeoutException || cause instanceof DriverTimeoutException;
+                    return isLate && untilMillis - from.millis() >= SPLIT_MILLIS_MIN
+                            ? dueInHalves(owner, from, untilMillis, max, purpose)
+                            : CompletableFuture.failedFuture(failure);
+                });
+    }
+
+    private CompletableFuture<List<Timer>> dueInHalves(
+            String owner, Place from, long untilMillis, int max, Purpose purpose) {
+        var middle = from.millis() + (untilMillis - from.millis()) / 2;
+        return due(owner, from, middle, max, purpose)
+                .thenCompose(first -> first.size() == max
+                        ? CompletableFuture.completedFuture(first)
+                        : due(owner, Place.before(middle + 1), untilMillis, max - first.size(), purpose)
+                                .thenApply(second -> Stream.concat(first.stream(), second.stream())
+                                        .toList()));
+    }
+
+    private CompletableFuture<List<Timer>> due(
+            String owner, AsyncResultSet page, int max, Purpose purpose, List<Timer> found) {
+        var rows = new ArrayList<Row>();
+        page.currentPage().forEach(rows::add);
+        var checked = rows.stream().map(row -> current(owner, row, purpose)).toList();
+        return CompletableFuture.allOf(checked.toArray(CompletableFuture[]::new))
+                .thenCompose(all -> {
+                    checked.stream()
+                            .flatMap(CompletableFuture::join)
+                            .limit(max - found.size())
+                            .forEach(found::add);
+                    return found.size() == max || !page.hasMorePages()
+                            ? CompletableFuture.completedFuture(found)
+                            : requests.nextPage(page).thenCompose(next -> due(owner, next, max, purpose, found));
+                });
+    }
+
+    /**
+     * Returns the timer of a row by time. Deletes the row if the timer was removed or set again, also by the same event for a later time. The
+     * row itself is read again, because it may come from a replica that has missed a postponement.
+     */
+    private CompletableFuture<Stream<Timer>> current(String owner, Row row, Purpose purpose) {
+        var found = new Timer(
+                String.valueOf(row.getString("entity")),
+                String.valueOf(row.getString("name")),
+                row.getLong("revision"),
+                row.getLong("time"),
+                ByteString.EMPTY);
+        var again = purpose == Purpose.SENDING ? hasTime(owner, found) : CompletableFuture.completedFuture(true);
+        return find(owner, found.entity(), found.name())
+                .thenCompose(stored -> stored.filter(timer ->
+                                timer.revision() == found.revision() && timer.timeMillis() <= found.timeMillis())
+                        .map(timer -> again.thenApply(
+                                exists -> Stream.ofNullable(exists ? timer.at(found.timeMillis()) : null)))
+                        .orElseGet(() -> purpose == Purpose.CHECKING
+                                ? CompletableFuture.completedFuture(Stream.empty())
+                                : requests.send(cql.removeTime(owner, found)).thenApply(removed -> Stream.empty())));
+    }
+
+    @Override
+    public CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max) {
+        return due(owner, after == null ? Place.before(0) : behind(after), Long.MAX_VALUE, max, Purpose.COPYING);
+    }
+
+    @Override
+    public CompletableFuture<List<Timer>> peek(String owner, @Nullable Timer after, int max) {
+        var from = after == null
+                ? storedLimit(owner).thenApply(limit -> Place.before(Math.min(limit, System.currentTimeMillis())))
+                : CompletableFuture.completedFuture(behind(after));
+        return from.thenCompose(place -> due(owner, place, Long.MAX_VALUE, max, Purpose.CHECKING));
+    }
+
+    @Override
+    public CompletableFuture<List<Timer>> earliest(String owner, int max) {
+        return peek(owner, null, max);
+    }
+
+    private static Place behind(Timer timer) {
+        return new Place(timer.timeMillis(), timer.entity(), timer.name() + '\0');
+    }
+
+    @Override
+    public CompletableFuture<List<Timer>> of(String owner, String entity) {
+        return requests.sendForAll(cql.findNames(owner, entity))
+                .thenCompose(rows ->
+                        Requests.forEach(rows, row -> find(owner, entity, String.valueOf(row.getString("name")))))
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+    }
+
+    private CompletableFuture<Optional<Timer>> find(String owner, String entity, String name) {
+        return requests.send(cql.find(owner, entity, name))
+                .thenApply(rows -> Optional.ofNullable(rows.one())
+                        .map(row -> new Timer(
+                                entity,
+                                name,
+                                row.getLong("revision"),
+                                row.getLong("time"),
+                                Histories.bytes(row.getByteBuffer("command")))));
+    }
+
+    @Override
+    public CompletableFuture<Void> remove(String owner, List<Timer> done) {
+        return permit.check(owner)
+                .thenCompose(permitted -> Requests.forEach(
+                        done,
+                        timer -> send(
+                                cql.cancel(owner, timer.entity(), timer.name(), timer.revision(), TimerCql.LAST),
+                                cql.removeTime(owner, timer))))
+                .thenApply(removed -> null);
+    }
+
+    @Override
+    public CompletableFuture<Void> postpone(String owner, List<Postponement> later) {
+        return permit.check(owner)
+                .thenCompose(permitted -> openTimes(owner))
+                .thenCompose(open -> Requests.forEach(later, each -> postpone(owner, open, each)))
+                .thenApply(postponed -> null);
+    }
+
+    private CompletableFuture<?> postpone(String owner, OpenTimes open, Postponement later) {
+        var time = later.untilMillis();
+        // After the clock was set back, the timer is not due any more, and an earlier row could be before the limit.
+        if (time <= later.timer().timeMillis()) return CompletableFuture.completedFuture(null);
+        open.begin(time);
+        return send(cql.addTime(owner, later.timer().at(time)), cql.removeTime(owner, later.timer()))
+                .whenComplete((postponed, failure) -> open.end(time));
+    }
+
+    private CompletableFuture<AsyncResultSet> send(Statement<?> first, Statement<?> second) {
+        return requests.send(first).thenCompose(done -> requests.send(second));
+    }
+
+    private CompletableFuture<OpenTimes> openTimes(String owner) {
+        var known = openTimes.computeIfAbsent(owner, id -> storedLimit(id).thenApply(OpenTimes::new));
+        if (known.isCompletedExceptionally()) openTimes.remove(owner, known);
+        return known;
+    }
+
+    private CompletableFuture<Long> storedLimit(String owner) {
+        return requests.send(cql.findDone(owner)).thenApply(rows -> {
+            var row = rows.one();
+            return row == null ? 0 : row.getLong("done");
+        });
+    }
+
+    private enum Purpose {
+        SENDING,
+        /** Includes a timer that is postponed during the read, whose new row may be missed. */
+        COPYING,
+        /** Like a copy, but deletes no outdated rows. */
+        CHECKING
+    }
+}
