@@ -12,7 +12,37 @@ import dev.parvi.persistence.RecordChecksum;
 import dev.parvi.persistence.StoreCounters;
 import dev.parvi.persistence.TimerStore;
 import dev.parvi.persistence.UnusableStore;
-import dev.parvi.persistence.cassandra.Requests.RequestFailure;
+import dev.parvi.persistence.cassandra.connection.CassandraConnection;
+import dev.parvi.persistence.cassandra.connection.CassandraSettings;
+import dev.parvi.persistence.cassandra.connection.CassandraUrl;
+import dev.parvi.persistence.cassandra.connection.Clocks;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
+import dev.parvi.persistence.cassandra.epochs.Epochs;
+import dev.parvi.persistence.cassandra.epochs.FeedCql;
+import dev.parvi.persistence.cassandra.feed.EntityFeedReader;
+import dev.parvi.persistence.cassandra.feed.Feed;
+import dev.parvi.persistence.cassandra.history.Announcements;
+import dev.parvi.persistence.cassandra.history.AppendQueue;
+import dev.parvi.persistence.cassandra.history.CassandraAppends;
+import dev.parvi.persistence.cassandra.history.ConditionalWrites;
+import dev.parvi.persistence.cassandra.history.Cql;
+import dev.parvi.persistence.cassandra.history.Deletions;
+import dev.parvi.persistence.cassandra.history.Fences;
+import dev.parvi.persistence.cassandra.history.Histories;
+import dev.parvi.persistence.cassandra.history.PartitionState;
+import dev.parvi.persistence.cassandra.history.Partitions;
+import dev.parvi.persistence.cassandra.history.RingWalk;
+import dev.parvi.persistence.cassandra.history.Snapshots;
+import dev.parvi.persistence.cassandra.history.WritePermit;
+import dev.parvi.persistence.cassandra.lists.ListCql;
+import dev.parvi.persistence.cassandra.lists.Lists;
+import dev.parvi.persistence.cassandra.schema.CassandraSchema;
+import dev.parvi.persistence.cassandra.schema.PartitionSizes;
+import dev.parvi.persistence.cassandra.schema.RingChecks;
+import dev.parvi.persistence.cassandra.schema.RingRisks;
+import dev.parvi.persistence.cassandra.timers.TimerCql;
+import dev.parvi.persistence.cassandra.timers.Timers;
 import dev.parvi.protobuf.Risk;
 import dev.parvi.tasks.Daemons;
 import java.time.Duration;
@@ -27,7 +57,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The event store in Cassandra. The package description explains its protocol. */
+/** The event store in Cassandra. It connects the topics that the package description lists. */
 final class CassandraStore implements EventStore {
     private static final long TIMEOUT_SECONDS = 30;
 
@@ -73,20 +103,23 @@ final class CassandraStore implements EventStore {
         this.deletions = new Deletions(cql, partitions, conditionalWrites, fences);
         this.walk = new RingWalk(requests, cql, partitions);
         var entityReader =
-                new EntityFeedReader(name, requests, feedCql, partitions, histories, conditionalWrites, readers);
+                new EntityFeedReader(name, requests, cql, partitions, histories, conditionalWrites, readers);
         this.feed = new Feed(requests, feedCql, epochs, walk, entityReader, settings);
         var appends = new CassandraAppends(
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings, permit);
-        var versions = new ListVersions(requests, listCql, conditionalWrites, histories, settings.liveEntitiesMax());
-        var slices = new ListSlices(
+        var schema = new CassandraSchema(session, keyspace, settings);
+        this.lists = new Lists(
                 requests,
                 listCql,
+                appends,
+                conditionalWrites,
+                histories,
+                settings,
                 clocks,
-                settings.indexGrowth(),
-                new CassandraSchema(session, keyspace, settings)::allowWideIndexes);
-        this.lists = new Lists(requests, listCql, appends, versions, slices, clocks.millis(), permit);
+                schema::allowWideIndexes,
+                permit);
         this.writes = new AppendQueue(lists::execute, common, settings, counters);
-        this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos(), permit, new TimerSweep(timer));
+        this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos(), permit, timer);
     }
 
     static CassandraStore open(PersistenceSettings common, CassandraSettings settings) {
