@@ -1,7 +1,7 @@
 package dev.parvi.persistence.postgres;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
+import dev.parvi.persistence.SettingsSection;
 import java.time.Duration;
 
 /** The settings under {@code parvi.persistence.postgres}. {@code reference.conf} describes them. */
@@ -16,13 +16,13 @@ record PostgresSettings(
         Duration statementTimeout,
         Duration outcomeTimeout,
         boolean allowUnsafeServer) {
-    private static final String PATH = "parvi.persistence.postgres";
+    private static final SettingsSection KEYS = new SettingsSection("parvi.persistence.postgres");
 
     PostgresSettings {
-        require(schema.matches("[a-z_][a-z0-9_]{0,62}"), "schema", "must be lower-case letters, digits and _");
-        require(!schema.startsWith("pg_"), "schema", "must not begin with pg_, which the server reserves");
-        require(writers >= 1 && writers <= 64, "writers", "must be between 1 and 64");
-        require(readers >= 1 && readers <= 64, "readers", "must be between 1 and 64");
+        KEYS.require(schema.matches("[a-z_][a-z0-9_]{0,62}"), "schema", "must be lower-case letters, digits and _");
+        KEYS.require(!schema.startsWith("pg_"), "schema", "must not begin with pg_, which the server reserves");
+        KEYS.require(writers >= 1 && writers <= 64, "writers", "must be between 1 and 64");
+        KEYS.require(readers >= 1 && readers <= 64, "readers", "must be between 1 and 64");
         requireBetween(connectTimeout, Duration.ofMinutes(1), "connect-timeout");
         requireBetween(statementTimeout, Duration.ofMinutes(10), "statement-timeout");
         requireBetween(outcomeTimeout, Duration.ofMinutes(10), "outcome-timeout");
@@ -31,16 +31,16 @@ record PostgresSettings(
     /** Reads {@code parvi.persistence.postgres}. An invalid value throws an {@link IllegalArgumentException} that names its key. */
     static PostgresSettings from(Config config) {
         return new PostgresSettings(
-                read(config, "user", Config::getString),
-                read(config, "password", Config::getString),
-                read(config, "password-file", Config::getString),
-                read(config, "schema", Config::getString),
-                read(config, "writers", PostgresSettings::writers),
-                read(config, "readers", Config::getInt),
-                read(config, "connect-timeout", Config::getDuration),
-                read(config, "statement-timeout", Config::getDuration),
-                read(config, "outcome-timeout", Config::getDuration),
-                read(config, "allow-unsafe-server", Config::getBoolean));
+                KEYS.read(config, "user", Config::getString),
+                KEYS.read(config, "password", Config::getString),
+                KEYS.read(config, "password-file", Config::getString),
+                KEYS.read(config, "schema", Config::getString),
+                KEYS.read(config, "writers", PostgresSettings::writers),
+                KEYS.read(config, "readers", Config::getInt),
+                KEYS.read(config, "connect-timeout", Config::getDuration),
+                KEYS.read(config, "statement-timeout", Config::getDuration),
+                KEYS.read(config, "outcome-timeout", Config::getDuration),
+                KEYS.read(config, "allow-unsafe-server", Config::getBoolean));
     }
 
     /** Omits the password, because settings are logged. */
@@ -58,24 +58,8 @@ record PostgresSettings(
         return Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1;
     }
 
-    private static <T> T read(Config config, String key, Getter<T> getter) {
-        try {
-            return getter.get(config, PATH + "." + key);
-        } catch (ConfigException wrong) {
-            throw new IllegalArgumentException(PATH + "." + key + ": " + wrong.getMessage(), wrong);
-        }
-    }
-
     private static void requireBetween(Duration value, Duration max, String key) {
-        require(value.toMillis() >= 100, key, "must be at least 100ms");
-        require(value.compareTo(max) <= 0, key, "must be at most " + max.toSeconds() + "s");
-    }
-
-    private static void require(boolean holds, String key, String what) {
-        if (!holds) throw new IllegalArgumentException(PATH + "." + key + " " + what);
-    }
-
-    private interface Getter<T> {
-        T get(Config config, String path);
+        KEYS.require(value.toMillis() >= 100, key, "must be at least 100ms");
+        KEYS.require(value.compareTo(max) <= 0, key, "must be at most " + max.toSeconds() + "s");
     }
 }
