@@ -1,6 +1,7 @@
 package dev.parvi.http.exchange;
 
 import com.typesafe.config.Config;
+import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.http.admission.AdmissionSettings;
 import dev.parvi.http.openapi.HttpContract;
 import dev.parvi.http.server.ConnectionSettings;
@@ -204,8 +205,6 @@ public record HttpSettings(
             Duration attemptTimeout,
             Duration backoffMin,
             Duration backoffMax) {
-        private static final int DOUBLINGS_MAX = 20;
-
         public Waiting {
             requirePositive(requestTimeout, "request-timeout");
             require(
@@ -220,8 +219,7 @@ public record HttpSettings(
 
         /** Returns the delay after an attempt. Attempts are counted from 0, and {@code jitter} is between 0 and 1. */
         public Duration backoff(int attempt, double jitter) {
-            var doubled = backoffMin.toNanos() * (1L << Math.min(attempt, DOUBLINGS_MAX));
-            var ceiling = Math.min(doubled, backoffMax.toNanos());
+            var ceiling = RetryPolicy.pause(attempt + 1, backoffMin, backoffMax).toNanos();
             return Duration.ofNanos(ceiling / 2 + (long) (ceiling / 2 * jitter));
         }
     }
