@@ -69,6 +69,7 @@ train_cache() {
     exit 3
   fi
   folder=$(mktemp -d)
+  folder=$(real_path "$folder")
   cache=$home/classes-$java_version.aot
   samples=$home/samples
   [ -d "$samples" ] || samples=$home/training
@@ -76,8 +77,9 @@ train_cache() {
   say "training the cache, which takes about a minute"
   set -- "$home/bin/parvi" run --port 0 --management-port 0 --data "$folder" --entities "$samples" --set parvi.node.formation.nodes=2
   # The other node ends with its input, which stays open while the trained one runs.
-  env -i PATH="$PATH" JAVA_HOME="$java_home" PARVI_JAVA_OPTS="$portable_cache -XX:AOTCacheOutput=$folder/cache" \
-    "$@" --set parvi.node.warm-up=15s --stop-when-ready 2>&1 | tee "$folder/log" |
+  # The path of the cache is relative, because PARVI_JAVA_OPTS is split at spaces.
+  (cd "$folder" && env -i PATH="$PATH" JAVA_HOME="$java_home" PARVI_JAVA_OPTS="$portable_cache -XX:AOTCacheOutput=cache" \
+    "$@" --set parvi.node.warm-up=15s --stop-when-ready) 2>&1 | tee "$folder/log" |
     env -i PATH="$PATH" JAVA_HOME="$java_home" "$@" --stop-with-parent >/dev/null 2>&1 || true
   if ! [ -s "$folder/cache" ] || ! mv "$folder/cache" "$cache"; then
     tail -n 20 "$folder/log" >&2
