@@ -1,36 +1,35 @@
 package dev.parvi.docs;
 
 import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code ./parvi} and {@code ./mvnw} in a copy of the sources in which nothing is built. */
+/** Runs {@code ./parvi} and {@code ./mvnw} in a copy of the sources in which nothing is built, as a {@link RestrictedUser}. */
 @Tag("long")
 class CheckoutIT {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
 
-    @TempDir
-    Path folder = Path.of("");
+    private final Path folder;
+    private final RestrictedUser user;
 
-    @BeforeEach
-    void copy() throws IOException {
-        for (var file : REPOSITORY.files()) {
-            var copy = checkout().resolve(file.path());
-            Files.createDirectories(Objects.requireNonNull(copy.getParent()));
-            Files.copy(REPOSITORY.root().resolve(file.path()), copy, COPY_ATTRIBUTES, NOFOLLOW_LINKS);
-        }
+    CheckoutIT(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+        user = new RestrictedUser(REPOSITORY, folder);
+        REPOSITORY.copyTo(checkout());
+    }
+
+    @AfterEach
+    void nothing_was_refused() {
+        user.assertNothingWasRefused();
     }
 
     @Test
@@ -116,13 +115,14 @@ class CheckoutIT {
         return result.output();
     }
 
-    /** Installed artifacts go to a repository of this test. */
+    /** Installed artifacts go to a repository of this test. Its path has no space, because Maven splits {@code MAVEN_ARGS}. */
     private Shell.Result run(String command) {
         var maven = "MAVEN_ARGS=--batch-mode -Dmaven.repo.local=" + folder.resolve("artifacts")
                 + " -Dmaven.repo.local.tail=" + System.getProperty("localRepository", "");
         return Shell.run(
                 checkout(),
                 Duration.ofSeconds(TEST_SECONDS_MAX),
+                user.environment(),
                 "env",
                 "-uCI",
                 "-uCI_TOOLS",
@@ -133,6 +133,6 @@ class CheckoutIT {
     }
 
     private Path checkout() {
-        return folder.resolve("checkout");
+        return user.home().resolve("checkout");
     }
 }

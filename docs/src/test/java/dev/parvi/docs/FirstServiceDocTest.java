@@ -18,13 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Follows the page "Your first service" in a folder outside the checkout. */
+/** Follows the page "Your first service" in a folder outside the checkout, as a {@link RestrictedUser}. */
 @Execution(ExecutionMode.CONCURRENT) // Maven takes as long as all other tests of this module.
 class FirstServiceDocTest {
     private static final Repository REPOSITORY = Repository.ofThisBuild();
@@ -33,19 +34,32 @@ class FirstServiceDocTest {
     private static final Pattern ADDRESS = Pattern.compile("clients +(http://\\S+)");
     private static final String TESTED = "Tests run: 5, Failures: 0, Errors: 0, Skipped: 0";
 
+    private final Path folder;
+    private final RestrictedUser user;
+
+    FirstServiceDocTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+        user = new RestrictedUser(REPOSITORY, folder);
+    }
+
+    @AfterEach
+    void nothing_was_refused() {
+        user.assertNothingWasRefused();
+    }
+
     @Test
-    void a_new_project_passes_its_tests(@TempDir Path folder) throws Exception {
+    void a_new_project_passes_its_tests() throws Exception {
         var output = folder.resolve("output.txt");
-        var maven = maven(folder, output, "test").start();
+        var maven = maven(output, "test").start();
         assertThat(maven.waitFor()).as(Files.readString(output)).isZero();
         assertThat(output).content().contains(TESTED);
     }
 
     @Tag("long")
     @Test
-    void a_new_project_reloads_saved_changes(@TempDir Path folder) throws Exception {
+    void a_new_project_reloads_saved_changes() throws Exception {
         var output = folder.resolve("output.txt");
-        var maven = maven(folder, output, "test", "exec:java", "-Dparvi.arguments=dev --port 0 --management-port 0")
+        var maven = maven(output, "test", "exec:java", "-Dparvi.arguments=dev --port 0 --management-port 0")
                 .start();
         try {
             await().atMost(WAIT_MAX)
@@ -60,7 +74,7 @@ class FirstServiceDocTest {
                             .POST(BodyPublishers.ofString("{\"quantity\": 3}"))))
                     .isEqualTo("{\"quantity\":\"3\"}");
 
-            var source = folder.resolve("my-shop/src/main/java/com/example/myshop/Item.java");
+            var source = user.home().resolve("my-shop/src/main/java/com/example/myshop/Item.java");
             var original = Files.readString(source);
             var changed =
                     original.replace("Quantity(state.getQuantity()).build", "Quantity(-state.getQuantity()).build");
@@ -88,9 +102,9 @@ class FirstServiceDocTest {
     }
 
     /** Creates a project, and returns the command that builds it. */
-    private static ProcessBuilder maven(Path folder, Path output, String... arguments) throws IOException {
+    private ProcessBuilder maven(Path output, String... arguments) throws IOException {
         var created = Shell.run(
-                folder,
+                user.home(),
                 Duration.ofMinutes(1),
                 Path.of(System.getProperty("java.home", ""), "bin", "java") + "",
                 "-XX:TieredStopAtLevel=1",
@@ -105,10 +119,11 @@ class FirstServiceDocTest {
         var command = new ArrayList<>(List.of(REPOSITORY.root().resolve("mvnw").toString()));
         command.addAll(List.of(arguments));
         var builder = new ProcessBuilder(command)
-                .directory(folder.resolve("my-shop").toFile())
+                .directory(user.home().resolve("my-shop").toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().putAll(mavenEnvironment(folder));
+        builder.environment().putAll(user.environment());
         return builder;
     }
 

@@ -1,14 +1,15 @@
 package dev.parvi.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,22 +26,11 @@ class PortableScriptsIT {
     private static final List<String> SCRIPTS =
             List.of("mvnw", "parvi", "runtime/distribution/src/parvi", "runtime/distribution/src/launcher.sh");
 
-    /** For each tool, the shell pattern of the options that it refuses, besides all long ones. */
-    private static final Map<String, String> REFUSED = Map.of(
-            "mv", "-*[Ttu]*",
-            "cp", "-*[Ttud]*",
-            "ln", "-*[Ttr]*",
-            "readlink", "-*",
-            "realpath", "*",
-            "stat", "*",
-            "sed", "-*[uizs]*",
-            "ps", "-e*",
-            "mktemp", "-*[pt]*",
-            "find", "-*printf|-regextype|-executable");
-
     private static final String JAVA = """
             case $* in
               -XshowSettings*) echo "    java.home = $SANDBOX/jdk" >&2 ;;
+              *AOTCacheOutput*)
+                for option; do case $option in -XX:AOTCacheOutput=*) echo trained >"${option#*=}" ;; esac; done ;;
               *) printf '<%s>' "$0" "$@" ;;
             esac
             """;
@@ -62,14 +52,16 @@ class PortableScriptsIT {
             esac
             """;
 
-    @TempDir
-    Path folder = Path.of("");
+    private final RestrictedUser user;
+    private final Path sandbox;
 
-    private Path sandbox = Path.of("");
+    PortableScriptsIT(@TempDir Path folder) throws IOException {
+        user = new RestrictedUser(REPOSITORY, folder);
+        sandbox = user.home();
+    }
 
     @BeforeEach
     void prepare() throws IOException {
-        sandbox = folder.toRealPath().resolve("a user");
         for (var script : SCRIPTS)
             write("clone/" + script, REPOSITORY.file(script).text());
         write("clone/pom.xml", "<project/>\n");
@@ -78,8 +70,6 @@ class PortableScriptsIT {
         program("usr/bin/java", JAVA);
         program("usr/bin/mvn", MAVEN);
         program("usr/bin/uname", "echo Darwin\n");
-        for (var tool : REFUSED.entrySet()) program("usr/bin/" + tool.getKey(), refusing(tool.getValue()));
-        Files.createDirectories(sandbox.resolve("tmp"));
     }
 
     @Test
@@ -118,20 +108,41 @@ class PortableScriptsIT {
     }
 
     @Test
+    void the_cache_is_trained_in_a_temporary_folder_with_a_space() throws IOException {
+        write("jdk/release", "JAVA_VERSION=\"25\"\n");
+        succeeds("./parvi train");
+        assertThat(sandbox.resolve("clone/runtime/distribution/target/distribution/parvi-1/classes-25.aot"))
+                .hasContent("trained");
+    }
+
+    @Test
+    void a_failed_search_for_changed_sources_is_reported_and_causes_a_build() throws IOException {
+        succeeds("./parvi status");
+        assertThat(succeeds("./parvi status")).doesNotContain("building", "find:");
+        program("usr/bin/find", "echo 'find: a folder cannot be read' >&2; exit 1\n");
+        assertThat(succeeds("./parvi status")).contains("a folder cannot be read", "building");
+    }
+
+    @Test
+    void earlier_installations_are_kept_if_processes_cannot_be_listed() throws IOException {
+        write(".local/lib/parvi/earlier/lib/parvi.jar", "");
+        program("usr/bin/ps", "echo 'ps: not permitted' >&2; exit 1\n");
+        assertThat(succeeds("./parvi install")).contains("ps: not permitted", "Earlier installations");
+        assertThat(sandbox.resolve(".local/lib/parvi/earlier")).exists();
+    }
+
+    @Test
+    void a_refused_option_is_noticed_although_the_script_hides_it() {
+        assertThatThrownBy(() -> run("mv -T a b 2>/dev/null || true")).hasMessageContaining("mv -T: refused");
+    }
+
+    @Test
     void no_script_uses_the_common_features_of_bash_4() {
         for (var script : SCRIPTS)
             assertThat(REPOSITORY.file(script).text())
                     .as(script)
                     .doesNotContainPattern("\\b(mapfile|readarray|coproc|globstar|lastpipe|inherit_errexit)\\b")
                     .doesNotContainPattern("\\b(declare|local) -\\w*[Agnlu]|\\$\\{\\w+[,^@]|\\[ -v |&>>|\\|&|;&");
-    }
-
-    /** Records a refusal in a file, because a script may discard the tool's message and status. */
-    private static String refusing(String options) {
-        return "for argument; do case $argument in --?*|" + options + ")\n"
-                + "echo \"$0 $argument\" >>\"$SANDBOX/refused\"; exit 64 ;; esac; done\n"
-                + "PATH=${PATH#*:}\n"
-                + "exec \"${0##*/}\" \"$@\"\n";
     }
 
     private String succeeds(String command) {
@@ -141,19 +152,11 @@ class PortableScriptsIT {
     }
 
     private Shell.Result run(String command) {
-        var result = Shell.run(
-                sandbox.resolve("clone"),
-                Duration.ofMinutes(2),
-                "env",
-                "-i",
-                "PATH=" + sandbox.resolve("usr/bin") + ":" + System.getenv("PATH"),
-                "HOME=" + sandbox,
-                "SANDBOX=" + sandbox,
-                "TMPDIR=" + sandbox.resolve("tmp"),
-                "sh",
-                "-c",
-                ": >\"$SANDBOX/refused\"; " + command);
-        assertThat(sandbox.resolve("refused")).content().as("refused options").isEmpty();
+        var words = new ArrayList<>(List.of("env", "-i", "HOME=" + sandbox, "SANDBOX=" + sandbox));
+        user.environment().forEach((name, value) -> words.add(name + "=" + value));
+        words.addAll(List.of("sh", "-c", "PATH=$SANDBOX/usr/bin:$PATH; " + command));
+        var result = Shell.run(sandbox.resolve("clone"), Duration.ofMinutes(2), words.toArray(String[]::new));
+        user.assertNothingWasRefused();
         return result;
     }
 

@@ -3,6 +3,8 @@ package dev.parvi.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +59,8 @@ class ReadmeDocTest {
 
     @Test
     @Tag("ci")
-    void a_node_does_what_the_readme_shows_and_keeps_its_state_after_a_kill(@TempDir Path directory) {
+    void a_node_does_what_the_readme_shows_and_keeps_its_state_after_a_kill(@TempDir Path directory)
+            throws IOException {
         var commands = README.commands().stream()
                 .takeWhile(command -> !isCluster(command))
                 .toList();
@@ -67,7 +70,7 @@ class ReadmeDocTest {
 
     @Tag("long")
     @Test
-    void a_cluster_does_what_the_readme_shows_and_survives_a_kill(@TempDir Path directory) {
+    void a_cluster_does_what_the_readme_shows_and_survives_a_kill(@TempDir Path directory) throws IOException {
         var commands = README.commands().stream()
                 .dropWhile(command -> !isCluster(command))
                 .toList();
@@ -75,12 +78,26 @@ class ReadmeDocTest {
         type(commands, directory);
     }
 
-    private static void type(List<Markdown.Command> commands, Path directory) {
+    private static void type(List<Markdown.Command> commands, Path directory) throws IOException {
         var curl = Shell.run(REPOSITORY.root(), Duration.ofSeconds(10), "bash", "-c", "command -v curl");
         assumeTrue(curl.exitCode() == 0, "no curl on this machine");
-        try (var terminal = new Terminal(REPOSITORY.root(), directory)) {
+        var user = new RestrictedUser(REPOSITORY, directory);
+        var checkout = builtCopy(user.home().resolve("checkout"));
+        try (var terminal = new Terminal(checkout, user.home(), user.environment())) {
             commands.forEach(terminal::type);
         }
+        user.assertNothingWasRefused();
+        assertThat(checkout.resolve("target/parvi-build.log")).doesNotExist();
+    }
+
+    /** Copies the distribution after the sources, so that it is newer and {@code ./parvi} builds nothing. */
+    private static Path builtCopy(Path checkout) throws IOException {
+        var target = Files.createDirectory(REPOSITORY.copyTo(checkout).resolve("runtime/distribution/target"));
+        // An archive of classes names the paths of the original.
+        var copy = "cp -R runtime/distribution/target/distribution \"$0\" && rm -f \"$0\"/*/*/classes-*";
+        var copied = Shell.run(REPOSITORY.root(), Duration.ofMinutes(5), "sh", "-c", copy, target.toString());
+        assertThat(copied.exitCode()).as(copied.output()).isZero();
+        return checkout;
     }
 
     private static boolean isCluster(Markdown.Command command) {

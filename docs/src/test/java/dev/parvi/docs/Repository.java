@@ -1,5 +1,8 @@
 package dev.parvi.docs;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,6 +27,16 @@ record Repository(Path root, List<SourceFile> files) {
                         .filter(path -> Files.isRegularFile(base.resolve(path)))
                         .map(path -> read(base, path))
                         .toList());
+    }
+
+    /** Copies the files with their permissions, and returns the folder. */
+    Path copyTo(Path folder) throws IOException {
+        for (var file : files) {
+            var copy = folder.resolve(file.path());
+            Files.createDirectories(Objects.requireNonNull(copy.getParent()));
+            Files.copy(root.resolve(file.path()), copy, COPY_ATTRIBUTES, NOFOLLOW_LINKS);
+        }
+        return folder;
     }
 
     boolean has(String path) {

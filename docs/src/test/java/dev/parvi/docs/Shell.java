@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs a command and waits until it ends. */
@@ -16,14 +17,20 @@ final class Shell {
     record Result(int exitCode, String output) {}
 
     static Result run(Path directory, Duration limit, String... command) {
+        return run(directory, limit, Map.of(), command);
+    }
+
+    /** Runs the command with additional variables. Java looks for the program on the {@code PATH} of this JVM. */
+    static Result run(Path directory, Duration limit, Map<String, String> environment, String... command) {
         try {
             var output = Files.createTempFile("parvi-docs", ".out");
             try {
-                var process = new ProcessBuilder(command)
+                var builder = new ProcessBuilder(command)
                         .directory(directory.toAbsolutePath().toFile())
                         .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
+                        .redirectOutput(output.toFile());
+                builder.environment().putAll(environment);
+                var process = builder.start();
                 process.getOutputStream().close();
                 if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                     process.destroyForcibly();

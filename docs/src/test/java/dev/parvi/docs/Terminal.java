@@ -42,10 +42,6 @@ final class Terminal implements AutoCloseable {
     private Path workingDirectory;
 
     /** A terminal in {@code workingDirectory}; data and output go to {@code directory}. */
-    Terminal(Path workingDirectory, Path directory) {
-        this(workingDirectory, directory, Map.of());
-    }
-
     Terminal(Path workingDirectory, Path directory, Map<String, String> environment) {
         this.workingDirectory = workingDirectory;
         this.directory = directory;

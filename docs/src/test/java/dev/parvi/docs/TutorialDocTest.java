@@ -42,7 +42,8 @@ class TutorialDocTest {
     }
 
     private static void follow(List<Markdown.Block> blocks, Path folder) throws IOException {
-        try (var terminal = new Terminal(folder, folder, environment(folder))) {
+        var user = new RestrictedUser(REPOSITORY, folder);
+        try (var terminal = new Terminal(user.home(), user.home(), environment(user, folder))) {
             for (var block : blocks) {
                 switch (block.language()) {
                     case "console" -> block.commands().forEach(terminal::type);
@@ -51,17 +52,19 @@ class TutorialDocTest {
                 }
             }
         }
+        user.assertNothingWasRefused();
     }
 
     /** Puts this build of Parvi and its Maven on the {@code PATH}. */
-    private static Map<String, String> environment(Path folder) throws IOException {
-        var path = System.getenv("PATH");
+    private static Map<String, String> environment(RestrictedUser user, Path folder) throws IOException {
+        var path = user.path();
         var bin = Files.createDirectory(folder.resolve("bin"));
         // The wrapper may call the installed Maven, and must not find itself under that name.
         var mvn = "#!/bin/sh\nPATH='%s' exec '%s/mvnw' \"$@\"\n".formatted(path, REPOSITORY.root());
         Files.setPosixFilePermissions(
                 Files.writeString(bin.resolve("mvn"), mvn), PosixFilePermissions.fromString("rwx------"));
         var environment = new HashMap<>(FirstServiceDocTest.mavenEnvironment(folder));
+        environment.putAll(user.environment());
         environment.put("PATH", bin + ":" + Path.of(LibrariesDocTest.parvi()).getParent() + ":" + path);
         return environment;
     }
