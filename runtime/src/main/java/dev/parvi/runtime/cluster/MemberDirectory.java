@@ -38,6 +38,12 @@ public final class MemberDirectory {
     private static final String CLUSTER = "cluster";
     private static final String FOUNDER = "founder.lock";
     /**
+     * Only this byte of an entry is locked. It lies behind the content, because Windows lets no other process read locked bytes. Earlier
+     * releases lock the whole file, which includes this byte.
+     */
+    private static final long LOCKED_BYTE = 1 << 30;
+
+    /**
      * The entries that this process has locked. Closing any channel of a file, even one that was only used for reading, releases all locks
      * of the process on this file. Therefore a process never opens its own files a second time.
      */
@@ -116,7 +122,7 @@ public final class MemberDirectory {
         try {
             OWN.put(entry, member);
             var channel = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            channel.lock();
+            channel.lock(LOCKED_BYTE, 1, false);
             channel.write(ByteBuffer.wrap(member.toText().getBytes(StandardCharsets.UTF_8)));
             move(draft, entry);
             return new Membership(entry, channel);
@@ -182,7 +188,7 @@ public final class MemberDirectory {
     private static Optional<Member> visit(Path entry, Visitor visitor) {
         synchronized (VISITING) {
             try (var channel = FileChannel.open(entry, StandardOpenOption.READ, StandardOpenOption.WRITE);
-                    var lock = channel.tryLock()) {
+                    var lock = channel.tryLock(LOCKED_BYTE, 1, false)) {
                 return visitor.visit(channel, lock);
             } catch (NoSuchFileException e) {
                 return Optional.empty();

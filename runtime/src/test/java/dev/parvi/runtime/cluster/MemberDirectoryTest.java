@@ -1,13 +1,17 @@
 package dev.parvi.runtime.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.parvi.runtime.ChildJvm;
 import dev.parvi.runtime.cluster.MemberDirectory.Member;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -92,6 +96,18 @@ class MemberDirectoryTest {
     void an_entry_of_an_earlier_version_is_read() {
         assertThat(Member.fromText("1\n127.0.0.1:9081\npekko://parvi@127.0.0.1:1\n-7\n"))
                 .contains(HERE);
+    }
+
+    /** Windows lets no other process read locked bytes, and earlier releases try to lock the whole file. */
+    @Test
+    void an_entry_is_locked_behind_its_content() throws IOException {
+        try (var membership = MemberDirectory.in(folder).join(HERE);
+                var entries = Files.list(folder.resolve("members"));
+                var entry = FileChannel.open(entries.findFirst().orElseThrow(), StandardOpenOption.WRITE)) {
+            assertThatThrownBy(entry::tryLock).isInstanceOf(OverlappingFileLockException.class);
+            assertThat(entry.tryLock(0, entry.size(), false)).isNotNull();
+            assertThat(membership).isNotNull();
+        }
     }
 
     /** Containers that share a folder may have the same process IDs. */
