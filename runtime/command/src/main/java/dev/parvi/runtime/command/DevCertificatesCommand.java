@@ -71,13 +71,23 @@ final class DevCertificatesCommand implements Callable<Integer> {
         return StartFailure.Exit.OK.code();
     }
 
+    /** On macOS, the files of a client "Node" would replace the files of the nodes. */
+    private Path folderOf(String client) {
+        var own = folder.resolve(client);
+        var names = folder.toAbsolutePath().toFile().list();
+        if (Files.exists(own) && names != null && !List.of(names).contains(client))
+            throw StartFailure.usage("--client \"" + client + "\" differs only in case from a name in " + folder
+                    + ", and this file system ignores case.");
+        return own;
+    }
+
     private void issue() {
         var authority = authority(folder.resolve("authority"));
         var node = folder.resolve("node");
         var names = new ArrayList<>(THIS_MACHINE);
         names.addAll(hosts);
         authority.issue(node, "node", List.of(), names);
-        for (var client : clients) authority.issue(folder.resolve(client), client, roles, List.of());
+        for (var client : clients) authority.issue(folderOf(client), client, roles, List.of());
 
         var out = spec.commandLine().getOut();
         out.println("nodes    " + node + "  for " + String.join(", ", names));
