@@ -2,6 +2,7 @@ package dev.parvi.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,11 +80,22 @@ public final class ProcessNode implements TestNode {
             command.addAll(List.of(MAIN, "run", "--port", "" + port, "--management-port", "" + managementPort));
             command.addAll(arguments);
             var started = System.nanoTime();
-            var builder = new ProcessBuilder(command)
+            var builder = new ProcessBuilder(isWindows() ? withArgumentFile(command) : command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
             builder.environment().putAll(environment);
             return new ProcessNode(this, builder.start(), started);
+        }
+
+        /** Windows limits a command line to 32,767 characters, which a class path can exceed, and removes quotes from arguments. */
+        private List<String> withArgumentFile(List<String> command) throws IOException {
+            var quoted = command.stream()
+                    .skip(1)
+                    .map(each -> '"' + each.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"')
+                    .toList();
+            var file = log.resolveSibling("node-" + port + ".arguments");
+            Files.write(file, quoted, Charset.forName(System.getProperty("native.encoding", "UTF-8")));
+            return List.of(command.get(0), "@" + file);
         }
     }
 
@@ -175,20 +187,32 @@ public final class ProcessNode implements TestNode {
         awaitEnd();
     }
 
-    /** Stops the process with {@code kill -STOP}. Its connections stay open. */
+    /**
+     * Stops the process with {@code kill -STOP}. Its connections stay open.
+     *
+     * @throws UnsupportedOperationException on Windows
+     */
     public void freeze() {
         signal("STOP");
     }
 
-    /** Resumes a frozen process with {@code kill -CONT}. */
+    /**
+     * Resumes a frozen process with {@code kill -CONT}.
+     *
+     * @throws UnsupportedOperationException on Windows
+     */
     public void thaw() {
         signal("CONT");
     }
 
-    /** Ends the process with {@code kill -TERM}: the node drains and leaves the cluster. Returns its exit code. */
+    /**
+     * Ends the process with {@code kill -TERM}: the node drains and leaves the cluster. Returns its exit code. Windows has no such signal, so
+     * there the node's standard input is closed, which has the same effect.
+     */
     @Override
     public int terminate() {
-        process.destroy();
+        if (isWindows()) closeInput();
+        else process.destroy();
         return awaitEnd();
     }
 
@@ -197,9 +221,25 @@ public final class ProcessNode implements TestNode {
         return launch.log;
     }
 
-    private void signal(String name) {
+    private static boolean isWindows() {
+        return System.getProperty("os.name", "").startsWith("Windows");
+    }
+
+    private void closeInput() {
         try {
-            new ProcessBuilder("kill", "-" + name, "" + pid()).start().waitFor();
+            process.getOutputStream().close();
+        } catch (IOException failure) {
+            throw new UncheckedIOException("cannot ask the node to stop", failure);
+        }
+    }
+
+    /** Uses the {@code kill} of the shell, because not every system has the program. */
+    private void signal(String name) {
+        if (isWindows())
+            throw new UnsupportedOperationException(
+                    "freeze and thaw are not supported on Windows, which has no signals: run this test in WSL");
+        try {
+            new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start().waitFor();
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot run kill", failure);
         } catch (InterruptedException interrupted) {

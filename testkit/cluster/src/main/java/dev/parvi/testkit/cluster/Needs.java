@@ -4,7 +4,7 @@ package dev.parvi.testkit.cluster;
 public enum Needs {
     /** No requirements. Nodes can be stopped, started and added in every cluster. */
     NODES,
-    /** Nodes must be processes that this user may signal. */
+    /** Nodes must be processes that this user may signal. Windows has no signals. */
     PROCESSES,
     /** Root on Linux with {@code iptables}. No requirements if all nodes are in one JVM. */
     NETWORK,
@@ -27,7 +27,8 @@ public enum Needs {
     /** Returns what this machine lacks, such as {@code root and iptables}, or an empty string. */
     public String missing() {
         return switch (this) {
-            case NODES, PROCESSES, STORE -> "";
+            case NODES, STORE -> "";
+            case PROCESSES -> System.getProperty("os.name", "").startsWith("Windows") ? "Linux or macOS" : "";
             case NETWORK -> LoopbackNetwork.missing();
             case PACKETS -> LoopbackNetwork.missingForPackets();
             case CPU -> CpuQuota.create().missing();

@@ -1,5 +1,6 @@
 package dev.parvi.servers.kafka;
 
+import dev.parvi.servers.UnixProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -114,7 +115,7 @@ public final class KafkaServer implements AutoCloseable {
         stopped();
     }
 
-    /** Stops the process with {@code kill -STOP}. Its connections stay open without answers. */
+    /** Stops the process with {@code kill -STOP}. Its connections stay open without answers. Not supported on Windows. */
     public void freeze() {
         signal("STOP");
     }
@@ -142,7 +143,7 @@ public final class KafkaServer implements AutoCloseable {
     /** Stops the broker. Its data remains. */
     @Override
     public void close() {
-        if (isAlive()) thaw();
+        if (isAlive() && UnixProcesses.areSupported()) thaw();
         process.destroy();
         stopped();
     }
@@ -165,7 +166,7 @@ public final class KafkaServer implements AutoCloseable {
                 """.replace("CLIENTS", listeners)
                 .replace("HOST", HOST)
                 .replace("OTHER", "" + controllerPort)
-                .replace("DATA", folder.resolve("data").toString());
+                .replace("DATA", asProperty(folder.resolve("data")));
     }
 
     private String secureSettings(Path certificates) throws IOException {
@@ -180,7 +181,7 @@ public final class KafkaServer implements AutoCloseable {
                 sasl.enabled.mechanisms=SCRAM-SHA-512
                 listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config=\
                 org.apache.kafka.common.security.scram.ScramLoginModule required;
-                """.replace("KEYS", keys.toString());
+                """.replace("KEYS", asProperty(keys));
     }
 
     private Process launch() throws IOException {
@@ -230,17 +231,13 @@ public final class KafkaServer implements AutoCloseable {
         }
     }
 
-    /** Uses the {@code kill} of the shell, because not every system has the program. */
     private void signal(String name) {
-        try {
-            new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid())
-                    .start()
-                    .waitFor();
-        } catch (IOException failure) {
-            throw new KafkaFailure("Signal " + name + " cannot be sent to Kafka: " + failure + ".");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        UnixProcesses.signal(name, List.of(process.toHandle()));
+    }
+
+    /** A backslash would begin an escape sequence in a file of properties. */
+    private static String asProperty(Path path) {
+        return path.toString().replace("\\", "\\\\");
     }
 
     private Path log() {

@@ -2,6 +2,7 @@ package dev.parvi.servers.postgres;
 
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 
+import dev.parvi.servers.UnixProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ final class PostgresPrograms {
     }
 
     static String missing() {
+        if (!UnixProcesses.areSupported()) return "Linux or macOS, for a PostgreSQL server";
         return find().isPresent()
                 ? ""
                 : "PostgreSQL's server programs below " + installed() + "; Debian: apt install postgresql";
@@ -55,14 +57,14 @@ final class PostgresPrograms {
         Files.setOwner(folder, users.lookupPrincipalByName(SYSTEM_USER));
     }
 
-    /** Prepares a program that owns the files in the folder. It runs in its own session, so that Ctrl-C in the terminal does not end it. */
+    /** Prepares a program that owns the files in the folder. On Linux, Ctrl-C in the terminal does not reach it. */
     ProcessBuilder asServer(Path workingIn, String program, List<String> arguments) {
-        var command = new ArrayList<>(List.of("setsid"));
+        var command = new ArrayList<String>();
         if (isRoot())
             command.addAll(List.of("setpriv", "--reuid", SYSTEM_USER, "--regid", SYSTEM_USER, "--init-groups", "--"));
         command.add(folder.resolve(program).toString());
         command.addAll(arguments);
-        return new ProcessBuilder(command).directory(workingIn.toFile());
+        return new ProcessBuilder(UnixProcesses.detached(command)).directory(workingIn.toFile());
     }
 
     ProcessBuilder asClient(String program, String... arguments) {

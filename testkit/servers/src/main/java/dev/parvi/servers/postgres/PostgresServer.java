@@ -1,6 +1,7 @@
 package dev.parvi.servers.postgres;
 
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
+import static dev.parvi.servers.UnixProcesses.signal;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -314,12 +315,6 @@ public final class PostgresServer implements AutoCloseable {
         var all = new ArrayList<>(List.of(running().toHandle()));
         running().descendants().forEach(all::add);
         return all;
-    }
-
-    private static void signal(String name, List<ProcessHandle> processes) {
-        var command = new ArrayList<>(List.of("kill", "-" + name));
-        processes.forEach(each -> command.add("" + each.pid()));
-        PostgresPrograms.ended(PostgresPrograms.begun(new ProcessBuilder(command)));
     }
 
     private Process running() {

@@ -1,8 +1,10 @@
 package dev.parvi.servers.postgres;
 
+import dev.parvi.servers.UnixProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A process that waits for the end of this one, and then stops a server and removes its folder. It does nothing if it is closed first. */
 final class Watcher implements AutoCloseable {
@@ -27,7 +29,8 @@ final class Watcher implements AutoCloseable {
     }
 
     static Watcher over(Path folder) {
-        var shell = new ProcessBuilder("setsid", "sh", "-c", WATCH, "parvi-postgres", folder.toString());
+        var shell = new ProcessBuilder(
+                UnixProcesses.detached(List.of("sh", "-c", WATCH, "parvi-postgres", folder.toString())));
         shell.redirectOutput(ProcessBuilder.Redirect.DISCARD);
         return new Watcher(PostgresPrograms.begun(shell));
     }

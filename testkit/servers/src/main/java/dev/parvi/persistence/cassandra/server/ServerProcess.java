@@ -55,6 +55,8 @@ final class ServerProcess {
 
     /** Starts the process without waiting for it. */
     void launch() {
+        if (System.getProperty("os.name", "").startsWith("Windows"))
+            throw new CassandraFailure("Cassandra does not run on Windows: use WSL.");
         var log = logFile();
         try {
             Files.createDirectories(log.getParent());
