@@ -68,7 +68,7 @@ jobs:
           name: reports-${{ matrix.os }}-jdk-${{ matrix.jdk }}
           path: "**/target/*-reports"
 
-  # The command needs a Unix shell, so Linux writes the project that Windows builds.
+  # The command needs a Unix shell, so Linux writes the projects that Windows builds.
   new-project:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
@@ -81,10 +81,11 @@ jobs:
         with:
           distribution: temurin
           java-version: 17
-      - name: Create a project
+      - name: Create a project, and copy the sample for Spring Boot
         run: |
           ./parvi install
           mkdir -p "$RUNNER_TEMP/user/repository/dev"
+          git archive --prefix=spring/ HEAD:samples/spring | tar -x -C "$RUNNER_TEMP/user"
           cd "$RUNNER_TEMP/user"
           ~/.local/bin/parvi new shop
           cp -R ~/.m2/repository/dev/parvi repository/dev
@@ -109,3 +110,12 @@ jobs:
         shell: cmd
         working-directory: shop
         run: mvn -B "-Dmaven.repo.local=%GITHUB_WORKSPACE%\repository" verify
+      - name: Build the Spring application, and test it while it runs
+        shell: cmd
+        working-directory: spring
+        run: mvn -B "-Dmaven.repo.local=%GITHUB_WORKSPACE%\repository" verify
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: reports-windows
+          path: "*/target/*-reports"

@@ -15,6 +15,8 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ShopIT {
@@ -70,12 +72,14 @@ final class ShopIT {
             refundsAllBuyers(shop);
             givesAnAddressToOneBuyer(shop);
             reportsHealthAndMetrics(shop);
-            stopsInOrderUnderLoad(shop);
+            // Windows has no SIGTERM.
+            if (!OS.WINDOWS.isCurrentOs()) stopsInOrderUnderLoad(shop);
         }
     }
 
     @Test
     @Tag("long")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM")
     void each_purchase_is_charged_once_across_a_stop() throws Exception {
         try (var shop = start(Releases.SECOND)) {
             stopsInOrderUnderLoad(shop);
