@@ -1,5 +1,8 @@
 package dev.parvi.docs;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,6 +31,16 @@ record Repository(Path root, List<SourceFile> files) {
 
     String version() {
         return file("maven/bom/pom.xml").text().replaceFirst("(?s).*<revision>(.*)</revision>.*", "$1");
+    }
+
+    /** Copies the files with their permissions, and returns the folder. */
+    Path copyTo(Path folder) throws IOException {
+        for (var file : files) {
+            var copy = folder.resolve(file.path());
+            Files.createDirectories(Objects.requireNonNull(copy.getParent()));
+            Files.copy(root.resolve(file.path()), copy, COPY_ATTRIBUTES, NOFOLLOW_LINKS);
+        }
+        return folder;
     }
 
     boolean has(String path) {
