@@ -4,21 +4,14 @@ import com.google.protobuf.Message;
 import dev.parvi.core.logs.LogAppend;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.outcomes.NewProcesses;
-import dev.parvi.core.outcomes.Owner;
 import dev.parvi.core.outcomes.Sequencer;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.core.store.OutgoingEvent;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
-import dev.parvi.entity.CommandPipeline.Decision;
 import dev.parvi.entity.CommandPipeline.Version;
 import dev.parvi.entity.Entity;
-import dev.parvi.entity.EntityCommand;
-import dev.parvi.entity.NotServing;
-import dev.parvi.entity.OutcomeUnknown;
-import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
-import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.metrics.EntityMetrics.End;
 import dev.parvi.protobuf.EventRecord;
@@ -26,14 +19,9 @@ import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.SnapshotRecord;
 import dev.parvi.sharding.threads.NodeThreads;
-import dev.parvi.traces.LogContext;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Props;
@@ -54,12 +42,15 @@ import scala.PartialFunction;
 import scala.runtime.BoxedUnit;
 
 /**
- * Owns one entity: recovers its state, and stores the events and sends the replies that its {@link Sequencer} decides. A failed write stops the
- * actor, because its state in memory is ahead of the store. The next command starts a new actor, which recovers the state. After a
- * tombstone is stored or recovered, its {@link HistoryPurge} begins.
+ * Owns one entity, and connects its parts to Pekko Persistence. {@link EntityRecovery} rebuilds the state, {@link EntityCommands} decides and
+ * answers commands, {@link SnapshotSchedule} chooses the snapshots, and {@link HistoryPurge} removes the history before a tombstone. The actor
+ * stores the events, and reports each stored one to these parts in a fixed order.
+ *
+ * <p>A failed write stops the actor, because its state in memory is ahead of the store. The next command starts a new actor, which recovers the
+ * state. All parts run within the actor, and use its logger.
  */
 final class EntityActor<S extends Message, E extends Message> extends AbstractPersistentActor
-        implements Owner<PendingCommand>, HistoryPurge.Host {
+        implements EntityCommands.Host, HistoryPurge.Host {
     private static final Logger log = LoggerFactory.getLogger(EntityActor.class);
 
     static final String DISPATCHER = "pekko.actor.entity-dispatcher";
@@ -69,34 +60,32 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private final String id;
     private final String persistenceId;
     private final CommandPipeline<S, E> pipeline;
+    private final EntityCommands commands;
     private final Sequencer<PendingCommand> sequencer;
     private final Watchers watchers = new Watchers();
     private final HistoryPurge purge = new HistoryPurge(this);
     private final IndexedEvents indexed;
     private final Procedure<Object> onEventStored = this::onEventStored;
-    private final RecoveryProgress recovered;
+    private final EntityRecovery recovery;
+    private final SnapshotSchedule snapshots;
     private final LiveEntity live;
-    /** The snapshots that wait until their events are stored. */
-    private @Nullable ArrayDeque<SnapshotRecord> snapshots;
-
-    private @Nullable String quarantined;
     private End end = End.FAILED;
     private boolean isStopping;
-    private boolean hasNoSnapshot;
-    private long snapshotRevision;
 
     private EntityActor(Entity<S, E> entity, NodeEntities node) {
         this.node = node;
         this.type = entity.type().name();
         this.id = URLDecoder.decode(getSelf().path().name(), StandardCharsets.UTF_8);
-        this.persistenceId = new EntityName(type, id).text();
+        var name = new EntityName(type, id);
+        this.persistenceId = name.text();
         this.pipeline = CommandPipeline.of(entity, id, node.settings().limits());
-        this.sequencer = new Sequencer<>(this, pipeline);
         this.indexed = new IndexedEvents(entity.type());
-        this.recovered = new RecoveryProgress(pipeline);
-        this.quarantined = node.quarantine().reason(persistenceId);
+        this.recovery = new EntityRecovery(persistenceId, pipeline, node.quarantine());
+        this.snapshots = new SnapshotSchedule(pipeline, node.settings().snapshotEvery());
         this.live = node.onStarted(type, persistenceId, getSelf());
-        if (node.starts().take(persistenceId) && quarantined == null) sequencer.presumeNew();
+        this.commands = new EntityCommands(this, node, name, live, pipeline);
+        this.sequencer = commands.sequencer();
+        if (node.starts().take(persistenceId) && !recovery.isQuarantined()) sequencer.presumeNew();
     }
 
     /** The actor's name is the URL-encoded entity id, as sharding names it. */
@@ -118,16 +107,15 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
 
     @Override
     public long snapshotSequenceNr() {
-        return snapshotRevision;
+        return snapshots.revision();
     }
 
     @Override
     public void postStop() {
         node.onStopped(type, end, live);
-        var lost = new OutcomeUnknown("the entity stopped before the command was stored");
-        sequencer.abandon(pending -> send(pending, lost));
+        commands.abandonDecided();
         purge.abandon();
-        refuseUndecided();
+        commands.refuseUndecided();
         watchers.abandon(this::sendHead);
     }
 
@@ -150,7 +138,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     @Override
     public Recovery recovery() {
         if (sequencer.isUnconfirmed()) return Recovery.create(SnapshotSelectionCriteria.none(), NewProcesses.UNREAD);
-        return quarantined == null ? Recovery.create() : Recovery.none();
+        return recovery.isQuarantined() ? Recovery.none() : Recovery.create();
     }
 
     @Override
@@ -159,67 +147,55 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     }
 
     private void onRecovering(Object message) {
-        if (message instanceof EventRecord event) recovered.onEvent(event, lastSequenceNr());
+        if (message instanceof EventRecord event) recovery.onEvent(event, lastSequenceNr());
         else if (message instanceof SnapshotOffer offer) onSnapshot(offer);
         else if (message instanceof RecoveryCompleted) onRecovered();
     }
 
     private void onSnapshot(SnapshotOffer offer) {
-        snapshotRevision = offer.metadata().sequenceNr();
-        recovered.step(() -> pipeline.restore((SnapshotRecord) offer.snapshot()));
-        live.onRestored(ShownRevision.of(snapshotRevision, pipeline.version().generation())
+        snapshots.onRestored(offer.metadata().sequenceNr());
+        recovery.onSnapshot(offer.snapshot());
+        live.onRestored(ShownRevision.of(snapshots.revision(), pipeline.version().generation())
                 .value());
     }
 
     private void onRecovered() {
-        var unreadable = recovered.unreadable();
-        if (unreadable != null) quarantine(recovered.reason(), unreadable);
-        var nanos = live.onRead(quarantined != null);
+        recovery.onCompleted();
+        var nanos = live.onRead(recovery.isQuarantined());
         if (!sequencer.isUnconfirmed()) {
             if (!isOurs(type) && node.store().mayGetLateAppend(persistenceId)) sequencer.expectLateAppend();
             publish(pipeline.version().shownRevision());
         }
         sequencer.onStored(pipeline.revision());
-        if (quarantined != null) {
+        if (recovery.isQuarantined()) {
             node.quarantine().scheduleEnd(persistenceId, getContext());
             return;
         }
         node.prepare(pipeline);
         node.onRecovered(type, nanos);
         if (pipeline.isDeleted()) purge.begin();
-        else if (live.storedRevision() - snapshotRevision >= node.settings().snapshotEvery()) save(pipeline.snapshot());
+        else save(snapshots.dueAfterRecovery(live.storedRevision()));
     }
 
-    /**
-     * Quarantines the entity unless the failure is transient: a later read cannot repair invalid data. Pekko stops the actor after this
-     * call.
-     */
+    /** Pekko stops the actor after this. */
     @Override
     public void onRecoveryFailure(Throwable cause, Option<Object> event) {
-        if (StoreFailures.isTransient(cause))
-            log.warn("{} could not be read from the store: {}", persistenceId, cause.toString());
-        else quarantine(String.valueOf(cause.getMessage()), cause);
+        recovery.onFailure(cause);
     }
 
-    private void quarantine(String reason, Throwable cause) {
-        quarantined = reason;
-        node.quarantine().put(persistenceId, reason);
-        log.error("{} is quarantined: {}", persistenceId, reason, cause);
-    }
+    // Messages
 
-    // Commands
-
-    /** Has a single case, because each entity in memory has an object for each. */
+    /** Matches all messages with one case, because each case would cost an object for each entity in memory. */
     @Override
     public Receive createReceive() {
         return receiveBuilder().matchAny(this::onMessage).build();
     }
 
     private void onMessage(Object message) {
-        if (message instanceof TimedCommand delivered) onDelivered(delivered);
-        else if (message instanceof UnreadableCommand command) onUnreadable(command);
+        if (message instanceof TimedCommand delivered) commands.take(delivered, getSender(), refusal());
+        else if (message instanceof UnreadableCommand command) commands.reject(command, getSender());
         else if (message instanceof HeadWatch watch) onWatch(watch);
-        else if (message instanceof Callback callback) onCallback(callback);
+        else if (message instanceof EntityCommands.Callback callback) onCallback(callback);
         else if (message instanceof EntityStop) onStop();
         else if (message instanceof SaveSnapshotSuccess) purge.onSnapshotEnded();
         else if (message instanceof SaveSnapshotFailure failure) onSnapshotFailure(failure);
@@ -227,113 +203,23 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         else if (!purge.receive(message)) unhandled(message);
     }
 
-    private void onDelivered(TimedCommand delivered) {
-        var command = delivered.command();
-        var pending = new PendingCommand(getSender(), delivered, persistenceId, System.nanoTime());
-        live.onTaken(pending.times());
-        if (!command.id().equals(id) || !command.type().name().equals(type)) {
-            log.error("{} was asked for {}/{}: routing is broken", persistenceId, command.type(), command.id());
-            send(pending, new NotServing("the command reached another entity"));
-        } else if (quarantined != null) {
-            send(pending, Quarantine.REJECTION);
-        } else if (isStopping) {
-            send(pending, DeadLetterResponder.MOVES);
-        } else {
-            sequencer.submit(pending);
-        }
+    /** Returns why the entity accepts no commands, or null if it does. */
+    private @Nullable CommandOutcome refusal() {
+        if (recovery.isQuarantined()) return Quarantine.REJECTION;
+        return isStopping ? DeadLetterResponder.MOVES : null;
     }
 
-    @Override
-    public String entity() {
-        return persistenceId;
+    private void onCallback(EntityCommands.Callback callback) {
+        if (commands.resume(callback)) stopIfSettled();
     }
 
-    @Override
-    public Logs logs() {
-        return node.store();
-    }
-
-    @Override
-    public CommandPipeline.Archive archive() {
-        return node.archive();
-    }
-
-    @Override
-    public Instant now() {
-        return Instant.now();
-    }
-
-    @Override
-    public EntityCommand command(PendingCommand pending) {
-        return pending.command();
-    }
-
-    @Override
-    public void onLookedUp(PendingCommand pending) {
-        pending.times().onLookedUp(System.nanoTime());
-    }
-
-    @Override
-    public Decision decide(PendingCommand pending) {
-        try (var logged = LogContext.of(
-                persistenceId,
-                pipeline.version().shownRevision(),
-                pending.command().trace())) {
-            pending.times().onDeciding(System.nanoTime());
-            var decision = run(pending);
-            pending.times().onDecided(System.nanoTime());
-            if (decision instanceof Decision.Answer answer) pending.report(answer.outcome(), log);
-            return decision;
-        }
-    }
-
-    private Decision run(PendingCommand pending) {
-        NodeThreads.beforeCode();
-        node.running().onBegun(pending);
-        try {
-            return pipeline.decide(pending.command(), now());
-        } finally {
-            node.running().onEnded(pending);
-        }
-    }
+    // Events and snapshots
 
     @Override
     public Runnable prepare(List<EventRecord> events, List<LogAppend> companions, Version<?, ?> before) {
-        var every = node.settings().snapshotEvery();
-        if (before.revision() / every != pipeline.revision() / every && !pipeline.isDeleted() && !isOurs(type)) {
-            if (snapshots == null) snapshots = new ArrayDeque<>(1);
-            snapshots.addLast(pipeline.snapshot());
-        }
+        if (!isOurs(type)) snapshots.onDecided(before.revision());
         var stored = indexed.of(events, companions, before, pipeline.version());
         return () -> persistAllAsync(stored, onEventStored);
-    }
-
-    @Override
-    public void answer(PendingCommand pending, CommandOutcome outcome, int events) {
-        var now = System.nanoTime();
-        if (pending.decided(outcome, events).confirmsDeletion()) purge.confirm(pending);
-        else send(pending, outcome);
-        node.count(pending, pipeline.version().shownRevision(), now, log);
-    }
-
-    @Override
-    public void refuse(PendingCommand pending, CommandOutcome reason) {
-        send(pending, reason);
-    }
-
-    @Override
-    public <T> void when(CompletableFuture<T> work, BiConsumer<@Nullable T, @Nullable Throwable> then) {
-        var self = getSelf();
-        var unused = work.whenComplete((result, failure) -> {
-            var cause = failure == null ? null : Failures.cause(failure);
-            self.tell(new Callback(sequencer, () -> then.accept(result, cause)), ActorRef.noSender());
-        });
-    }
-
-    private void onCallback(Callback callback) {
-        if (callback.by() != sequencer) return;
-        callback.step().run();
-        stopIfSettled();
     }
 
     private void onEventStored(Object stored) {
@@ -344,8 +230,7 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
                 .value());
         if (pipeline.isDeleted() && live.storedRevision() == pipeline.revision()) purge.begin();
         sequencer.onStored(live.storedRevision());
-        if (snapshots != null && !snapshots.isEmpty() && snapshots.getFirst().getRevision() <= live.storedRevision())
-            save(snapshots.removeFirst());
+        save(snapshots.dueAfterEvent(live.storedRevision()));
         watchers.onStored(live.shownRevision(), hasEnded(), this::sendHead);
         if (!isOurs(type)) node.onStored(type, persistenceId, live.storedRevision(), event);
         stopIfSettled();
@@ -355,6 +240,21 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         live.allowLocalQueries(!sequencer.mayFallBehind());
         live.onStored(shownRevision, pipeline.version(), pipeline.outcomesCount(), pipeline.oldestOutcomeMillis());
     }
+
+    private void save(@Nullable SnapshotRecord due) {
+        if (due == null) return;
+        purge.onSnapshotBegun();
+        saveSnapshot(due);
+    }
+
+    private void onSnapshotFailure(SaveSnapshotFailure failure) {
+        var revision = failure.metadata().sequenceNr();
+        var cause = failure.cause().toString();
+        if (snapshots.onFailed()) log.warn("{}: no snapshot at {}: {}", persistenceId, revision, cause);
+        purge.onSnapshotEnded();
+    }
+
+    // Requests that wait for the next event
 
     private void onWatch(HeadWatch watch) {
         if (isStopping || watch.isDue(head(), hasEnded())) sendHead(getSender());
@@ -366,50 +266,31 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         to.tell(new HeadWatch.Reply(type, id, head()), getSelf());
     }
 
-    /** A stream begins at this revision, so it must not be a presumed one. */
+    /** A stream begins at this revision, so an entity that is only presumed to be new must not report revision 0. */
     private long head() {
         return sequencer.isUnconfirmed() ? NewProcesses.UNREAD : live.shownRevision();
     }
 
-    /** The end may not be stored yet. A query that follows waits for that. */
+    /** Returns false for a process that still runs. Its end may not be stored yet, but a later query waits until it is. */
     private boolean hasEnded() {
         return !(pipeline.state() instanceof ProcessState process) || process.getStatus() != ProcessInfo.Status.RUNNING;
-    }
-
-    private void onUnreadable(UnreadableCommand command) {
-        send(getSender(), command.method(), Rejection.of(Rejection.Code.UNIMPLEMENTED, command.reason()));
-    }
-
-    private void save(SnapshotRecord snapshot) {
-        purge.onSnapshotBegun();
-        snapshotRevision = snapshot.getRevision();
-        saveSnapshot(snapshot);
-    }
-
-    @Override
-    public void send(PendingCommand pending, CommandOutcome outcome) {
-        var isFailure = outcome instanceof NotServing || outcome instanceof OutcomeUnknown;
-        if (isFailure || node.ownsEntities(pending.command())) reply(pending, outcome);
-        else node.ifOwner(pending.command(), outcome, confirmed -> reply(pending, confirmed));
-        node.onAnswered(pending, live, outcome, System.nanoTime());
-    }
-
-    /** Thread-safe. */
-    private void reply(PendingCommand pending, CommandOutcome outcome) {
-        var caller = pending.caller();
-        if (caller != null) caller.accept(outcome);
-        else send(pending.from(), pending.method(), outcome);
-    }
-
-    private void send(ActorRef to, String method, CommandOutcome outcome) {
-        to.tell(new EntityReply(type, id, method, outcome), getSelf());
     }
 
     // Deletion of the history before a tombstone
 
     @Override
+    public void confirmDeletion(PendingCommand deletion) {
+        purge.confirm(deletion);
+    }
+
+    @Override
+    public void send(PendingCommand deletion, CommandOutcome outcome) {
+        commands.send(deletion, outcome);
+    }
+
+    @Override
     public void checkEventsUnused(BiConsumer<@Nullable Boolean, @Nullable Throwable> then) {
-        when(Purger.isUnused(node.store(), persistenceId, live.storedRevision()), then);
+        commands.when(Purger.isUnused(node.store(), persistenceId, live.storedRevision()), then);
     }
 
     @Override
@@ -453,20 +334,12 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         getContext().stop(getSelf());
     }
 
-    /** If the cause is a rejection, it concerns the first command that waits. */
     private void abandon(Throwable cause) {
         if (sequencer.isUnconfirmed()) node.starts().onWrong(type);
         if (!isWrongPresumption(cause)) node.onUnstored(persistenceId, cause);
         end = isWrongPresumption(cause) ? End.PASSIVATED : End.FAILED;
         live.onLeaving();
-        var unstored = new ArrayList<PendingCommand>();
-        sequencer.abandon(unstored::add);
-        for (var pending : unstored)
-            send(
-                    pending,
-                    cause instanceof Rejection rejection && pending == unstored.get(0)
-                            ? rejection
-                            : StoreFailures.toOutcome(cause));
+        commands.onUnstored(cause);
     }
 
     private boolean isWrongPresumption(Throwable cause) {
@@ -480,20 +353,8 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         getContext().stop(getSelf());
     }
 
-    private void onSnapshotFailure(SaveSnapshotFailure failure) {
-        var revision = failure.metadata().sequenceNr();
-        var cause = failure.cause().toString();
-        if (!hasNoSnapshot) log.warn("{}: no snapshot at {}: {}", persistenceId, revision, cause);
-        hasNoSnapshot = true;
-        purge.onSnapshotEnded();
-    }
-
     private void leaveQuarantine() {
         getContext().getParent().tell(new ShardRegion.Passivate(EntityStop.STOP), getSelf());
-    }
-
-    private void refuseUndecided() {
-        sequencer.abandonUndecided(waiting -> send(waiting, DeadLetterResponder.MOVES));
     }
 
     private void onStop() {
@@ -501,18 +362,11 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
         end = getSender().equals(getContext().getParent()) ? End.PASSIVATED : End.MOVED;
         isStopping = true;
         live.onLeaving();
-        refuseUndecided();
+        commands.refuseUndecided();
         stopIfSettled();
     }
 
     private void stopIfSettled() {
         if (isStopping && sequencer.isSettled()) getContext().stop(getSelf());
     }
-
-    /**
-     * A step that follows a request to the store.
-     *
-     * @param by the sequencer that was waiting. An actor that has restarted has another one, and must ignore the step
-     */
-    private record Callback(Sequencer<?> by, Runnable step) {}
 }

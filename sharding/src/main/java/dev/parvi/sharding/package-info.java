@@ -2,8 +2,9 @@
  * Runs entities: exactly one live instance of each, on one node of the cluster, found by its id.
  *
  * <p>Start with {@link dev.parvi.sharding.ShardedEntities}, which starts a shard region for each type and sends commands to entities. An
- * {@code EntityActor} owns one entity. It decides a command on the state that includes all earlier decisions, and does not wait for the
- * store. The events join the next write, and the outcome waits in its {@link dev.parvi.core.outcomes.Sequencer} until this write and all earlier ones are stored.
+ * {@code EntityActor} owns one entity. Its {@code EntityCommands} decides a command on the state that includes all earlier decisions, and does
+ * not wait for the store. The events join the next write, and the outcome waits in the {@link dev.parvi.core.outcomes.Sequencer} until
+ * this write and all earlier ones are stored.
  *
  * <p><b>Fencing.</b> Two nodes may temporarily both act as the owner of an entity. The store resolves the conflict: it refuses the write of
  * the outdated owner. The actor of that owner replies to all waiting callers that nothing was stored, and stops. Each other answer waits for
