@@ -11,9 +11,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The position from which a worker continues, with the session of its consumer. {@link TransactionalConsumer} explains the order of the steps. */
-record WorkerStart(PositionLog log, TransactionalConsumer.Session session, ConsumerPosition position) {
+/**
+ * The position from which a worker continues, with the session of its consumer. {@link TransactionalConsumer} explains the order of the steps.
+ *
+ * @param serverChanges the value of {@link dev.parvi.core.positions.DeliveryStore#serverChanges} before the position was read
+ */
+record WorkerStart(
+        PositionLog log, TransactionalConsumer.Session session, ConsumerPosition position, long serverChanges) {
     static CompletableFuture<WorkerStart> of(EventConsumer<?> consumer, int number, WorkerHost host) {
+        var serverChanges = host.store().serverChanges();
         var log = new PositionLog(host.store(), consumer.name(), number);
         return new Positions(host.store())
                 .stopAfterImport(consumer.type().name(), host.consumers())
@@ -29,7 +35,7 @@ record WorkerStart(PositionLog log, TransactionalConsumer.Session session, Consu
                         .thenCompose(position -> isToBeDivided(number, host, position)
                                 ? new Division(host, consumer, number, log).complete(position)
                                 : CompletableFuture.completedFuture(position))
-                        .thenApply(position -> new WorkerStart(log, session, position))
+                        .thenApply(position -> new WorkerStart(log, session, position, serverChanges))
                         .whenComplete((start, failure) -> {
                             if (failure != null) host.run(session::close);
                         }));

@@ -3,6 +3,9 @@
  * dev.parvi.core.workers.Worker} takes the time as an argument, and its {@link dev.parvi.core.delivery.WorkerHost} runs everything else. Nodes,
  * the testkit and the simulation therefore run the same code. Not for applications.
  *
+ * <p><b>The parts of a worker.</b> {@code Worker} reads the stored position, and starts again from there after a failure. {@code WorkerRun} follows the
+ * feed, {@code WorkerPosition} stores its progress, and {@code WorkerCycle} holds what the worker waits for.
+ *
  * <p><b>The path of an event.</b> The change feed is divided among four workers for each consumer, or among 16 after a {@code Division}. A worker reads a
  * page, and adds each event to the {@code Lane} of its entity. A lane runs one {@code Delivery} at a time, which calls the consumer with a {@link
  * dev.parvi.core.delivery.DeliveryContext} and sends its commands. After the page, the worker stores the changes of timers, and then its position.

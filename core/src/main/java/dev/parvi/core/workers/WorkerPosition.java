@@ -1,0 +1,136 @@
+package dev.parvi.core.workers;
+
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.process.WorkerTasks;
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.protobuf.ConsumerPosition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the stored position of a worker and the changes of timers since then. Decides when to store the next position, and builds it. Not thread-safe. */
+final class WorkerPosition {
+    /** A store may delete the feed behind an old cursor, so the cursor is stored even if there are no events. */
+    private static final Duration STORED_EVERY = Duration.ofMinutes(1);
+
+    /** A worker that is behind stores its cursor more often. Otherwise each failure of a busy store would undo its progress. */
+    private static final Duration STORED_EVERY_IF_BEHIND = Duration.ofSeconds(5);
+
+    /** A position lists the held entities, and stores limit its size. A worker with a larger position reads no more events. */
+    private static final int BYTES_MAX = 2 << 20;
+
+    /** A large position is stored less often, so that it does not take the place of other writes. */
+    private static final int BYTES_PER_MILLI = 500;
+
+    private final EventConsumer<?> consumer;
+    private final WorkerHost host;
+    private final PositionLog log;
+    private final TransactionalConsumer.Session session;
+    private final Lanes lanes;
+    private final @Nullable WorkerTasks tasks;
+    private List<Schedule.Change> changes = new ArrayList<>();
+    private ConsumerPosition stored;
+    private long storedAt;
+
+    /** The cursor of the next position. */
+    private String passed;
+
+    WorkerPosition(
+            EventConsumer<?> consumer,
+            WorkerHost host,
+            WorkerStart start,
+            Lanes lanes,
+            @Nullable WorkerTasks tasks,
+            Tick now) {
+        this.consumer = consumer;
+        this.host = host;
+        this.log = start.log();
+        this.session = start.session();
+        this.lanes = lanes;
+        this.tasks = tasks;
+        this.stored = start.position();
+        this.storedAt = now.uptime();
+        this.passed = stored.getCursor();
+    }
+
+    /**
+     * A write that has begun.
+     *
+     * @param isStored false if another worker or an operator has changed the position
+     * @param position complete only when it is stored, because the mark is added on the way
+     */
+    record Write(
+            CompletableFuture<Boolean> isStored, ConsumerPosition.Builder position, List<Schedule.Change> changes) {}
+
+    void onTimers(List<Schedule.Change> added) {
+        changes.addAll(added);
+    }
+
+    boolean hasTimerChanges() {
+        return !changes.isEmpty();
+    }
+
+    boolean isFull() {
+        return stored.getSerializedSize() > BYTES_MAX;
+    }
+
+    /** Moves the cursor past the pages whose deliveries have ended or are slow at this uptime. */
+    void passPages(long uptime) {
+        passed = lanes.passPages(uptime);
+    }
+
+    /**
+     * Returns whether the position should be stored now.
+     *
+     * @param ageMinMillis how old the stored position must be before progress replaces it
+     * @param isBehind whether the feed has more pages
+     */
+    boolean isDue(long ageMinMillis, boolean isBehind, Tick now) {
+        var age = now.uptime() - storedAt;
+        var isDue = lanes.hasChanged()
+                ? age >= Math.max(ageMinMillis, stored.getSerializedSize() / BYTES_PER_MILLI)
+                        || lanes.size() > stored.getHeldCount() + WorkerRun.PAGE
+                : age >= (isBehind ? STORED_EVERY_IF_BEHIND : STORED_EVERY).toMillis()
+                        && !passed.equals(stored.getCursor())
+                        && (isBehind || !host.isQuietSince(now.uptime()));
+        return isDue || (hasTimerChanges() && age >= ageMinMillis);
+    }
+
+    /** Stores the changes of timers first, because their events count as handled in the position. */
+    Write write() {
+        var changed = changes;
+        changes = new ArrayList<>();
+        var held = lanes.toStored();
+        var position = ConsumerPosition.newBuilder()
+                .setCursor(passed)
+                .setLacksTasks(tasks != null && tasks.isComplete())
+                .addAllRefused(lanes.earlierRejections())
+                .putAllAhead(lanes.ahead().toStored())
+                .addAllHeld(Positions.shortened(held));
+        host.observer().onHeld(lanes.heldCount());
+        var written = log.change(changed)
+                .thenCompose(isStored -> isStored
+                        ? WorkerStart.call(consumer, host, () -> session.mark(held))
+                                .thenCompose(
+                                        mark -> log.write(position.setMark(mark).build()))
+                        : CompletableFuture.completedFuture(false));
+        return new Write(written, position, changed);
+    }
+
+    void onStored(Write write, Tick now) {
+        stored = write.position.build();
+        storedAt = now.uptime();
+    }
+
+    /** Stores that the consumer is stopped. Otherwise a cursor beyond the end of a restored store would become valid again as the store grows. */
+    CompletableFuture<Boolean> writeStop(DeliveryStore.CursorLost lost) {
+        return log.write(stored.toBuilder().setStopped(Positions.lost(lost)).build());
+    }
+}

@@ -1,0 +1,281 @@
+package dev.parvi.core.workers;
+
+import dev.parvi.core.delivery.Delivery;
+import dev.parvi.core.delivery.PacedConsumer;
+import dev.parvi.core.delivery.Tick;
+import dev.parvi.core.delivery.WorkerHost;
+import dev.parvi.core.delivery.WorkerHost.Observer.Part;
+import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.PositionLog;
+import dev.parvi.core.positions.Positions;
+import dev.parvi.core.positions.Workers;
+import dev.parvi.core.process.WorkerTasks;
+import dev.parvi.core.timers.Schedule;
+import dev.parvi.entity.EventConsumer;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.EventStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the feed from one stored position, until the {@link Worker} must read its position again. Not thread-safe.
+ *
+ * <p>A run repeats these steps: read a page, wait for its deliveries, store the position if it is due, and check that the position is still this
+ * worker's. Deliveries and timers continue during all steps. A hint ends the wait for deliveries, and the position then stays behind until they have
+ * ended.
+ */
+final class WorkerRun {
+    static final int PAGE = 500;
+
+    /** A delivery that takes longer no longer delays the events of other entities. */
+    private static final Duration SLOW = Duration.ofSeconds(1);
+
+    /** How often the worker checks whether an operator has changed the position. */
+    private static final Duration CHECKED_EVERY = Duration.ofSeconds(5);
+
+    /** An operator is more likely to change the position while an entity is held or the consumer is stopped. */
+    static final Duration CHECKED_EVERY_IF_HELD = Duration.ofMillis(500);
+
+    /** Each position repeats the early events of several seconds, so these delay the next position further, by up to a second. */
+    private static final int AHEAD_BYTES_PER_MILLI = 128;
+
+    private final EventConsumer<?> consumer;
+    private final int number;
+    private final WorkerHost host;
+    private final WorkerCycle cycle;
+    private final PositionLog log;
+    private final TransactionalConsumer.Session session;
+    private final long serverChanges;
+    private final String type;
+    private final Positions positions;
+    private final Lanes lanes;
+    private final Polling polling;
+    private final EarlyReads early;
+    private final DueTimers timers;
+    private final WorkerPosition position;
+
+    /** False for a transactional consumer, because its mark covers only the cursor and the held events. */
+    private final boolean deliversEarly;
+
+    /** The cursor of the next read. */
+    private String cursor;
+
+    private long readAt;
+    private long checkedAt;
+    private boolean isFull;
+    private boolean isBehind;
+    private boolean isCursorValid;
+
+    /** @param outdated the deliveries of earlier runs that have not ended, by entity */
+    WorkerRun(
+            EventConsumer<?> consumer,
+            int number,
+            WorkerHost host,
+            WorkerCycle cycle,
+            WorkerStart start,
+            Map<String, Delivery> outdated,
+            @Nullable WorkerTasks tasks,
+            Tick now) {
+        this.consumer = consumer;
+        this.number = number;
+        this.host = host;
+        this.cycle = cycle;
+        log = start.log();
+        session = start.session();
+        serverChanges = start.serverChanges();
+        deliversEarly = !host.store().isFeedPrompt() && !(consumer instanceof TransactionalConsumer);
+        positions = new Positions(host.store());
+        type = consumer.type().name();
+        cursor = start.position().getCursor();
+        checkedAt = now.uptime();
+        lanes = new Lanes(
+                host,
+                session.consumer(),
+                this::deliveriesMax,
+                start.position(),
+                outdated,
+                this::onTimers,
+                tasks == null ? event -> {} : tasks::onEvent,
+                now);
+        if (tasks != null) tasks.resume(log.name(), !start.position().getLacksTasks());
+        polling = new Polling(host.store().isFeedPrompt(), now);
+        early = new EarlyReads(host, type, lanes);
+        timers = new DueTimers(host, consumer.name(), log, lanes, now);
+        position = new WorkerPosition(consumer, host, start, lanes, tasks, now);
+        host.observer().onHeld(lanes.heldCount());
+    }
+
+    /** Continues deliveries and early reads. Returns when this method must be called again. */
+    long advanceDeliveries(Tick now) {
+        var next = lanes.advance(now, !cycle.isStopping() && pauseReason().isEmpty());
+        if (!cycle.isStopping() && isCursorValid && !isFull) early.advance(cursor, now);
+        return next;
+    }
+
+    /** Sends the commands of due timers. Returns when this method must be called again. */
+    long advanceTimers(Tick now) {
+        return cycle.isStopping() ? Tick.NEVER : timers.advance(now);
+    }
+
+    void hint(Map<String, Long> revisions, Tick now) {
+        polling.onHint(now);
+        if (deliversEarly) revisions.forEach((entity, revision) -> early.onHint(entity, revision, now));
+    }
+
+    /** Ends the run without storing anything. Its running deliveries become outdated. */
+    void abandon() {
+        lanes.abandon();
+        host.run(session::close);
+        host.observer().onHeld(0);
+    }
+
+    /** Begins a round of the steps. A worker that is stopping waits for its running deliveries instead, and ends. */
+    void read(Tick now) {
+        if (cycle.isStopping()) {
+            cycle.awaitDeliveries(now.after(SLOW), this::waitsForDeliveries, this::end);
+            return;
+        }
+        polling.onReading(now);
+        readAt = now.uptime();
+        var wasFull = isFull;
+        isFull = position.isFull();
+        if (isFull && !wasFull)
+            host.observer()
+                    .warn("holds " + lanes.size()
+                            + " entities, and reads no more events until some of them succeed or are skipped");
+        if (isFull || lanes.readyCount() >= PAGE)
+            finishPage(later -> cycle.pause(later.uptime() + Polling.USUAL_MILLIS, this::check), 0, now);
+        else cycle.await(page(now), Consumer::accept);
+    }
+
+    /** Reads a page, and returns the next step. An import is marked before its first event is stored, so the mark is read after the page. */
+    private CompletableFuture<Consumer<Tick>> page(Tick begun) {
+        return host.store()
+                .feed(number, type, cursor, PAGE)
+                .thenCompose(page -> (page.events().isEmpty()
+                                ? CompletableFuture.completedFuture(false)
+                                : positions.isImported(type))
+                        .<Consumer<Tick>>thenApply(
+                                isImported -> isImported || hasServerChanged()
+                                        ? cycle::reload
+                                        : now -> onPage(page, begun, now)))
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof DeliveryStore.CursorLost lost
+                        ? CompletableFuture.completedFuture(now -> onLost(lost, now))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private void onLost(DeliveryStore.CursorLost lost, Tick now) {
+        // The cursor was valid before a failover. The stored cursor is older, so the new server may still have it.
+        if (isCursorValid) cycle.reload(now);
+        else cycle.await(position.writeStop(lost), (any, later) -> cycle.reload(later));
+    }
+
+    private void onPage(DeliveryStore.Page page, Tick begun, Tick now) {
+        lanes.offer(page, now.after(SLOW));
+        polling.onPage(page, now);
+        cursor = page.next();
+        isBehind = !page.isLast();
+        isCursorValid = true;
+        if (page.isLast()) timers.onFeedEnd(begun, page.delayMillis());
+        if (page.isLast() && page.delayMillis() == 0) {
+            lanes.ahead().expire(begun.uptime() - DeliveryStore.FEED_DELAY_MAX.toMillis());
+            session.onFeedEnd();
+        }
+        Consumer<Tick> next = page.isLast()
+                ? later -> cycle.pause(() -> nextRead(later.uptime()), this::check)
+                : later -> cycle.pause(0, this::check);
+        // Hints make pages small, and must not multiply the writes of the position.
+        var ageMin = page.isLast()
+                ? Math.max(
+                        polling.hasHadHint() ? Polling.USUAL_MILLIS : 0,
+                        lanes.ahead().sizeBytes() / AHEAD_BYTES_PER_MILLI)
+                : 0;
+        cycle.awaitDeliveries(lanes.waitsUntil(), this::waitsForDeliveries, later -> finishPage(next, ageMin, later));
+    }
+
+    private boolean waitsForDeliveries() {
+        if (cycle.isStopping()) return lanes.isRunning();
+        return lanes.isBusy()
+                && (!polling.isHinted() || lanes.readyCount() > 0 || consumer instanceof TransactionalConsumer);
+    }
+
+    /** @param ageMinMillis how old the stored position must be before progress replaces it */
+    private void finishPage(Consumer<Tick> next, long ageMinMillis, Tick now) {
+        // The mark of a transactional consumer covers all events that it has received, so its position must too.
+        position.passPages(cycle.isStopping() || consumer instanceof TransactionalConsumer ? Tick.NEVER : now.uptime());
+        if (position.isDue(ageMinMillis, isBehind, now)) store(now, next);
+        else next.accept(now);
+    }
+
+    /** Returns when to read again. The worker has been at the end of the feed since the given uptime. */
+    private long nextRead(long since) {
+        var hasWork = lanes.size() > 0 || lanes.hasChanged() || position.hasTimerChanges() || timers.hasDue();
+        var rests = !hasWork && !polling.isHinted() && host.isQuietSince(Math.min(readAt, checkedAt));
+        return rests
+                ? since + WorkerHost.REST.toMillis()
+                : polling.nextRead(since, host.getsAllHints() && !hasWork);
+    }
+
+    private void check(Tick now) {
+        var pause = pauseReason();
+        if (pause.isEmpty()) host.observer().onProgress(Part.EVENTS);
+        else host.observer().onBlocked(Part.EVENTS, pause);
+        var every = lanes.size() > 0 ? CHECKED_EVERY_IF_HELD : CHECKED_EVERY;
+        if (now.uptime() - checkedAt < every.toMillis()) read(now);
+        else awaitFence(log.isOutdated().thenApply(isOutdated -> !isOutdated), now, this::read);
+    }
+
+    private void end(Tick now) {
+        position.passPages(Tick.NEVER);
+        if (lanes.hasChanged()) store(now, cycle::reload);
+        else cycle.reload(now);
+    }
+
+    private void store(Tick now, Consumer<Tick> then) {
+        if (hasServerChanged()) {
+            cycle.reload(now);
+            return;
+        }
+        var write = position.write();
+        awaitFence(write.isStored(), now, later -> {
+            position.onStored(write, later);
+            timers.onChanged(write.changes());
+            then.accept(later);
+        });
+    }
+
+    /** Continues if no other worker and no operator has changed the position. */
+    private void awaitFence(CompletableFuture<Boolean> isCurrent, Tick begun, Consumer<Tick> then) {
+        cycle.await(isCurrent, (result, now) -> {
+            checkedAt = begun.uptime();
+            if (result) then.accept(now);
+            else cycle.reload(now);
+        });
+    }
+
+    /** Thread-safe. */
+    private boolean hasServerChanged() {
+        return host.store().serverChanges() != serverChanges;
+    }
+
+    private void onTimers(List<Schedule.Change> added) {
+        position.onTimers(added);
+        timers.onChanging(added);
+    }
+
+    /** Returns why the consumer takes no events now, or an empty string. */
+    private String pauseReason() {
+        return consumer instanceof PacedConsumer paced ? paced.pause() : "";
+    }
+
+    private int deliveriesMax() {
+        if (!(consumer instanceof PacedConsumer paced)) return host.deliveriesMax();
+        var slices = Workers.lastSlice(number) - Workers.firstSlice(number) + 1L;
+        return (int)
+                Math.min(host.deliveriesMax(), Math.max(1, paced.deliveriesMax() * slices / EventStore.Slices.COUNT));
+    }
+}
