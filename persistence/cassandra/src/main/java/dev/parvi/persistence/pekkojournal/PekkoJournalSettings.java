@@ -1,7 +1,7 @@
 package dev.parvi.persistence.pekkojournal;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
+import dev.parvi.persistence.SettingsSection;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -15,29 +15,29 @@ record PekkoJournalSettings(
         boolean gapFree,
         int parallelism,
         int pageSize) {
-    private static final String PATH = "parvi.pekko-journal";
+    private static final SettingsSection KEYS = new SettingsSection("parvi.pekko-journal");
 
     PekkoJournalSettings {
         for (var name : List.of(table, metadataTable))
-            require(name.matches("[a-zA-Z]\\w{0,47}"), "table", "and metadata-table must be words");
-        require(partitionSize >= 1, "target-partition-size", "must be at least 1");
-        require(parallelism >= 1 && parallelism <= 64, "parallelism", "must be between 1 and 64");
-        require(pageSize >= 1 && pageSize <= 100_000, "page-size", "must be between 1 and 100000");
+            KEYS.require(name.matches("[a-zA-Z]\\w{0,47}"), "table", "and metadata-table must be words");
+        KEYS.require(partitionSize >= 1, "target-partition-size", "must be at least 1");
+        KEYS.require(parallelism >= 1 && parallelism <= 64, "parallelism", "must be between 1 and 64");
+        KEYS.require(pageSize >= 1 && pageSize <= 100_000, "page-size", "must be between 1 and 100000");
     }
 
     /** Reads {@code parvi.pekko-journal}. An invalid value throws an {@link IllegalArgumentException} that names its key. */
     static PekkoJournalSettings from(Config config) {
         return new PekkoJournalSettings(
-                read(config, "table", Config::getString),
-                read(config, "metadata-table", Config::getString),
-                read(config, "target-partition-size", Config::getLong),
+                KEYS.read(config, "table", Config::getString),
+                KEYS.read(config, "metadata-table", Config::getString),
+                KEYS.read(config, "target-partition-size", Config::getLong),
                 new Filter(
-                        Mode.of(read(config, "replay-filter.mode", Config::getString)),
-                        read(config, "replay-filter.window-size", Config::getInt),
-                        read(config, "replay-filter.max-old-writers", Config::getInt)),
-                read(config, "gap-free-sequence-numbers", Config::getBoolean),
-                read(config, "parallelism", Config::getInt),
-                read(config, "page-size", Config::getInt));
+                        Mode.of(KEYS.read(config, "replay-filter.mode", Config::getString)),
+                        KEYS.read(config, "replay-filter.window-size", Config::getInt),
+                        KEYS.read(config, "replay-filter.max-old-writers", Config::getInt)),
+                KEYS.read(config, "gap-free-sequence-numbers", Config::getBoolean),
+                KEYS.read(config, "parallelism", Config::getInt),
+                KEYS.read(config, "page-size", Config::getInt));
     }
 
     /** How a replay handles events of overlapping writers. */
@@ -57,7 +57,7 @@ record PekkoJournalSettings(
             return Stream.of(values())
                     .filter(mode -> mode.option().equals(meant))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException(PATH + ".replay-filter.mode is \"" + word
+                    .orElseThrow(() -> new IllegalArgumentException(KEYS.path() + ".replay-filter.mode is \"" + word
                             + "\": use repair-by-discard-old, fail, warn or off"));
         }
     }
@@ -65,24 +65,8 @@ record PekkoJournalSettings(
     /** The settings of Pekko's {@code replay-filter}. */
     record Filter(Mode mode, int windowSize, int oldWritersMax) {
         Filter {
-            require(windowSize >= 1, "replay-filter.window-size", "must be at least 1");
-            require(oldWritersMax >= 1, "replay-filter.max-old-writers", "must be at least 1");
+            KEYS.require(windowSize >= 1, "replay-filter.window-size", "must be at least 1");
+            KEYS.require(oldWritersMax >= 1, "replay-filter.max-old-writers", "must be at least 1");
         }
-    }
-
-    private static <T> T read(Config config, String key, Getter<T> getter) {
-        try {
-            return getter.get(config, PATH + "." + key);
-        } catch (ConfigException wrong) {
-            throw new IllegalArgumentException(PATH + "." + key + ": " + wrong.getMessage(), wrong);
-        }
-    }
-
-    private static void require(boolean holds, String key, String what) {
-        if (!holds) throw new IllegalArgumentException(PATH + "." + key + " " + what);
-    }
-
-    private interface Getter<T> {
-        T get(Config config, String path);
     }
 }

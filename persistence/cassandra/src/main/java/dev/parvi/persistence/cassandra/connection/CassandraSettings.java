@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.parvi.entity.text.SavedText;
+import dev.parvi.persistence.SettingsSection;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ public record CassandraSettings(
         Duration breakerPause,
         int liveEntitiesMax,
         Growth indexGrowth) {
-    private static final String PATH = "parvi.persistence.cassandra";
+    private static final SettingsSection KEYS = new SettingsSection("parvi.persistence.cassandra");
     private static final String LIVE_ENTITIES = "parvi.sharding.live-entities-max";
     private static final String TEST_GROWTH = "parvi-test.index-growth";
 
@@ -45,48 +46,48 @@ public record CassandraSettings(
     private static final int LIVE_ENTITIES_USUAL = 100_000;
 
     public CassandraSettings {
-        require(keyspace.matches("[a-zA-Z]\\w{0,47}"), "keyspace", "must be a word of at most 48 letters and digits");
-        require(replicationFactor >= 0, "replication-factor", "must not be negative");
-        require(requestTimeout.toMillis() >= 100, "request-timeout", "must be at least 100ms");
-        require(askAnotherAfter.toMillis() >= 10, "ask-another-after", "must be at least 10ms");
-        require(connectTimeout.toMillis() >= 100, "connect-timeout", "must be at least 100ms");
-        require(resolveTimeout.compareTo(requestTimeout) > 0, "resolve-timeout", "must be longer than request-timeout");
-        require(inFlightMax >= 1, "in-flight-max", "must be at least 1");
-        require(appendBytesMax >= 1 << 20, "append-bytes-max", "must be at least 1MiB");
-        require(appendBytesMax <= 8 << 20, "append-bytes-max", "must be at most 8MiB");
-        require(bucketEventsMax >= 1, "bucket-events-max", "must be at least 1");
-        require(bucketBytesMax >= 1, "bucket-bytes-max", "must be at least 1");
-        require(feedEpochsKept >= 60, "feed-epochs-kept", "must be at least 60");
-        require(readers >= 1 && readers <= 64, "readers", "must be between 1 and 64");
-        require(breakerFailures >= 1, "breaker.failures", "must be at least 1");
-        require(breakerPause.toMillis() >= 1, "breaker.pause", "must be at least 1ms");
+        KEYS.require(keyspace.matches("[a-zA-Z]\\w{0,47}"), "keyspace", "must be a word of at most 48 letters and digits");
+        KEYS.require(replicationFactor >= 0, "replication-factor", "must not be negative");
+        KEYS.require(requestTimeout.toMillis() >= 100, "request-timeout", "must be at least 100ms");
+        KEYS.require(askAnotherAfter.toMillis() >= 10, "ask-another-after", "must be at least 10ms");
+        KEYS.require(connectTimeout.toMillis() >= 100, "connect-timeout", "must be at least 100ms");
+        KEYS.require(resolveTimeout.compareTo(requestTimeout) > 0, "resolve-timeout", "must be longer than request-timeout");
+        KEYS.require(inFlightMax >= 1, "in-flight-max", "must be at least 1");
+        KEYS.require(appendBytesMax >= 1 << 20, "append-bytes-max", "must be at least 1MiB");
+        KEYS.require(appendBytesMax <= 8 << 20, "append-bytes-max", "must be at most 8MiB");
+        KEYS.require(bucketEventsMax >= 1, "bucket-events-max", "must be at least 1");
+        KEYS.require(bucketBytesMax >= 1, "bucket-bytes-max", "must be at least 1");
+        KEYS.require(feedEpochsKept >= 60, "feed-epochs-kept", "must be at least 60");
+        KEYS.require(readers >= 1 && readers <= 64, "readers", "must be between 1 and 64");
+        KEYS.require(breakerFailures >= 1, "breaker.failures", "must be at least 1");
+        KEYS.require(breakerPause.toMillis() >= 1, "breaker.pause", "must be at least 1ms");
     }
 
     /** Reads {@code parvi.persistence.cassandra}. An invalid value throws an {@link IllegalArgumentException} that names its key. */
     public static CassandraSettings from(Config config) {
         return new CassandraSettings(
-                read(config, "datacenter", Config::getString),
-                read(config, "keyspace", Config::getString),
-                read(config, "replication-factor", Config::getInt),
-                Scope.of(read(config, "scope", Config::getString)),
+                KEYS.read(config, "datacenter", Config::getString),
+                KEYS.read(config, "keyspace", Config::getString),
+                KEYS.read(config, "replication-factor", Config::getInt),
+                Scope.of(KEYS.read(config, "scope", Config::getString)),
                 login(config),
                 new Tls(
-                        read(config, "tls.enabled", Config::getBoolean),
-                        read(config, "tls.truststore", Config::getString),
-                        read(config, "tls.truststore-password", Config::getString),
-                        read(config, "tls.verify-host", Config::getBoolean)),
-                read(config, "request-timeout", Config::getDuration),
-                read(config, "ask-another-after", Config::getDuration),
-                read(config, "connect-timeout", Config::getDuration),
-                read(config, "resolve-timeout", Config::getDuration),
-                read(config, "in-flight-max", Config::getInt),
-                read(config, "append-bytes-max", Config::getBytes),
-                read(config, "bucket-events-max", Config::getLong),
-                read(config, "bucket-bytes-max", Config::getBytes),
-                read(config, "feed-epochs-kept", Config::getLong),
-                read(config, "readers", Config::getInt),
-                read(config, "breaker.failures", Config::getInt),
-                read(config, "breaker.pause", Config::getDuration),
+                        KEYS.read(config, "tls.enabled", Config::getBoolean),
+                        KEYS.read(config, "tls.truststore", Config::getString),
+                        KEYS.read(config, "tls.truststore-password", Config::getString),
+                        KEYS.read(config, "tls.verify-host", Config::getBoolean)),
+                KEYS.read(config, "request-timeout", Config::getDuration),
+                KEYS.read(config, "ask-another-after", Config::getDuration),
+                KEYS.read(config, "connect-timeout", Config::getDuration),
+                KEYS.read(config, "resolve-timeout", Config::getDuration),
+                KEYS.read(config, "in-flight-max", Config::getInt),
+                KEYS.read(config, "append-bytes-max", Config::getBytes),
+                KEYS.read(config, "bucket-events-max", Config::getLong),
+                KEYS.read(config, "bucket-bytes-max", Config::getBytes),
+                KEYS.read(config, "feed-epochs-kept", Config::getLong),
+                KEYS.read(config, "readers", Config::getInt),
+                KEYS.read(config, "breaker.failures", Config::getInt),
+                KEYS.read(config, "breaker.pause", Config::getDuration),
                 liveEntitiesMax(config),
                 config.hasPath(TEST_GROWTH)
                         ? new Growth(
@@ -133,7 +134,7 @@ public record CassandraSettings(
                     .filter(scope -> scope.name().toLowerCase(Locale.ROOT).equals(word))
                     .findFirst();
             return wanted.orElseThrow(
-                    () -> new IllegalArgumentException(PATH + ".scope is \"" + word + "\": write local or global"));
+                    () -> new IllegalArgumentException(KEYS.path() + ".scope is \"" + word + "\": write local or global"));
         }
     }
 
@@ -165,33 +166,17 @@ public record CassandraSettings(
     }
 
     private static Login login(Config config) {
-        var user = read(config, "user", Config::getString);
-        var password = read(config, "password", Config::getString);
-        var file = read(config, "password-file", Config::getString);
+        var user = KEYS.read(config, "user", Config::getString);
+        var password = KEYS.read(config, "password", Config::getString);
+        var file = KEYS.read(config, "password-file", Config::getString);
         if (file.isEmpty()) return new Login(user, password);
-        require(password.isEmpty(), "password-file", "and password cannot both be set");
+        KEYS.require(password.isEmpty(), "password-file", "and password cannot both be set");
         try {
             return new Login(
                     user,
                     SavedText.read(Path.of(file)).lines().findFirst().orElse("").strip());
         } catch (IOException | InvalidPathException unreadable) {
-            throw new IllegalArgumentException(PATH + ".password-file cannot be read: " + unreadable, unreadable);
+            throw new IllegalArgumentException(KEYS.path() + ".password-file cannot be read: " + unreadable, unreadable);
         }
-    }
-
-    private static <T> T read(Config config, String key, Getter<T> getter) {
-        try {
-            return getter.get(config, PATH + "." + key);
-        } catch (ConfigException wrong) {
-            throw new IllegalArgumentException(PATH + "." + key + ": " + wrong.getMessage(), wrong);
-        }
-    }
-
-    private static void require(boolean holds, String key, String what) {
-        if (!holds) throw new IllegalArgumentException(PATH + "." + key + " " + what);
-    }
-
-    private interface Getter<T> {
-        T get(Config config, String path);
     }
 }
