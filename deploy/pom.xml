@@ -14,7 +14,6 @@
 
   <dependencies>
     <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId></dependency>
-    <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>linux-amd64</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.google.cloud.tools</groupId><artifactId>jib-core</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

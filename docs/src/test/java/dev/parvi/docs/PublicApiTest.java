@@ -133,7 +133,8 @@ class PublicApiTest {
     void no_class_is_offered_by_accident() throws IOException {
         try (var released = new JarFile(RELEASED.toFile())) {
             assertThat(visible(IS_OFFERED)
-                            .filter(type -> type.isTopLevelClass() && sourceOf(type).isPresent())
+                            .filter(type ->
+                                    type.isTopLevelClass() && sourceOf(type).isPresent())
                             .filter(type -> released.getEntry(pathOf(type, ".class")) == null)
                             .map(type -> type.getName().substring("dev.parvi.".length())))
                     .containsExactlyInAnyOrderElementsOf(ADDED);

@@ -1,8 +1,6 @@
 package dev.parvi.docs;
 
 import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -13,7 +11,6 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,11 +30,7 @@ class ReleaseCommandIT {
 
     @BeforeEach
     void commitTheSources() throws IOException {
-        for (var file : REPOSITORY.files()) {
-            var copy = folder.resolve("the clone").resolve(file.path());
-            Files.createDirectories(Objects.requireNonNull(copy.getParent()));
-            Files.copy(REPOSITORY.root().resolve(file.path()), copy, COPY_ATTRIBUTES, NOFOLLOW_LINKS);
-        }
+        REPOSITORY.copyTo(folder.resolve("the clone"));
         succeeds("mkdir -m 700 keys && cd 'the clone' && git init -q && git add -A"
                 + " && git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false commit -qm all");
     }
@@ -79,7 +72,8 @@ class ReleaseCommandIT {
 
         succeeds("mkdir central && cd central && jar xf ../files/parvi-maven-9.8.7.zip");
         checkTheBundleForCentral();
-        succeeds("for file in files/*.{gz,tgz} central/dev/parvi/*/*/*.{pom,jar}; do gpg --verify $file.asc $file; done");
+        succeeds(
+                "for file in files/*.{gz,tgz} central/dev/parvi/*/*/*.{pom,jar}; do gpg --verify $file.asc $file; done");
         assertThat(succeeds("tar -xOf files/parvi-9.8.7.tgz parvi/Chart.yaml parvi/alerts.yaml"))
                 .contains("\nversion: 9.8.7\n", "appVersion: 9.8.7\n", "alert:");
         assertThat(succeeds("tar -xOf files/parvi-client-9.8.7.tgz package/package.json package/dist/index.js"))
@@ -144,9 +138,10 @@ class ReleaseCommandIT {
                 folder,
                 Duration.ofSeconds(TEST_SECONDS_MAX),
                 "env",
+                "PATH=" + REPOSITORY.root().resolve("docs/src/test/restricted-tools") + ":" + System.getenv("PATH"),
                 "GNUPGHOME=" + folder.resolve("keys"),
-                "MAVEN_ARGS=--batch-mode -Dmaven.repo.local=" + folder.resolve("artifacts") + " -Dmaven.repo.local.tail="
-                        + System.getProperty("localRepository", ""),
+                "MAVEN_ARGS=--batch-mode -Dmaven.repo.local=" + folder.resolve("artifacts")
+                        + " -Dmaven.repo.local.tail=" + System.getProperty("localRepository", ""),
                 "bash",
                 "-ec",
                 command);

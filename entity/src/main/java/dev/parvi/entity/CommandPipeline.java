@@ -639,6 +639,9 @@ public final class CommandPipeline<S extends Message, E extends Message> {
     public record Limits(int outcomesMax, Duration outcomeAgeMax, int replyBytesMax) {
         private static final int REPLY_BYTES_MAX = 1 << 20;
 
+        /** The smallest limits, for a replay that needs only the state. */
+        public static final Limits NO_OUTCOMES = new Limits(2, Duration.ofSeconds(1));
+
         /** Creates limits with replies of up to 1 MiB, the default of nodes. */
         public Limits(int outcomesMax, Duration outcomeAgeMax) {
             this(outcomesMax, outcomeAgeMax, REPLY_BYTES_MAX);

@@ -155,8 +155,9 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     private void onSnapshot(SnapshotOffer offer) {
         snapshots.onRestored(offer.metadata().sequenceNr());
         recovery.onSnapshot(offer.snapshot());
-        live.onRestored(ShownRevision.of(snapshots.revision(), pipeline.version().generation())
-                .value());
+        live.onRestored(
+                ShownRevision.of(snapshots.revision(), pipeline.version().generation())
+                        .value());
     }
 
     private void onRecovered() {

@@ -138,9 +138,7 @@ final class EntityCommands implements Owner<PendingCommand> {
     @Override
     public Decision decide(PendingCommand pending) {
         try (var logged = LogContext.of(
-                entity(),
-                pipeline.version().shownRevision(),
-                pending.command().trace())) {
+                entity(), pipeline.version().shownRevision(), pending.command().trace())) {
             pending.times().onDeciding(System.nanoTime());
             var decision = run(pending);
             pending.times().onDecided(System.nanoTime());

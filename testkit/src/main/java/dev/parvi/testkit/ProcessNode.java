@@ -91,7 +91,9 @@ public final class ProcessNode implements TestNode {
         private List<String> withArgumentFile(List<String> command) throws IOException {
             var quoted = command.stream()
                     .skip(1)
-                    .map(each -> '"' + each.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"')
+                    .map(each -> '"'
+                            + each.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n")
+                            + '"')
                     .toList();
             var file = log.resolveSibling("node-" + port + ".arguments");
             Files.write(file, quoted, Charset.forName(System.getProperty("native.encoding", "UTF-8")));
@@ -239,7 +241,9 @@ public final class ProcessNode implements TestNode {
             throw new UnsupportedOperationException(
                     "freeze and thaw are not supported on Windows, which has no signals: run this test in WSL");
         try {
-            new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start().waitFor();
+            new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid())
+                    .start()
+                    .waitFor();
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot run kill", failure);
         } catch (InterruptedException interrupted) {

@@ -21,7 +21,6 @@ import dev.parvi.protobuf.ExportBlock;
 import dev.parvi.protobuf.ExportedEvents;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.StoreRole;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,8 +47,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LaterDeletions {
     private static final int PAGE = 1_000;
-    private static final CommandPipeline.Limits NO_OUTCOMES = new CommandPipeline.Limits(2, Duration.ofSeconds(1));
-
     private final EventStore store;
     private final BackupFiles files;
     private final StoreRole role;
@@ -282,7 +279,7 @@ public final class LaterDeletions {
 
         private final class History {
             private final CommandPipeline<?, ?> pipeline =
-                    CommandPipeline.of(code, EntityName.parse(entity).id(), NO_OUTCOMES);
+                    CommandPipeline.of(code, EntityName.parse(entity).id(), CommandPipeline.Limits.NO_OUTCOMES);
 
             /** The state after the last whole command. */
             private Message state = pipeline.state();

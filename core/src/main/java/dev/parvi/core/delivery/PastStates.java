@@ -8,7 +8,6 @@ import dev.parvi.entity.util.BoundedMaps;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import java.lang.ref.SoftReference;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -20,8 +19,6 @@ import java.util.function.Predicate;
 public final class PastStates {
     private static final int PAGE = 1_000;
     private static final int KEPT_MAX = 10_000;
-    private static final CommandPipeline.Limits NO_OUTCOMES = new CommandPipeline.Limits(2, Duration.ofSeconds(1));
-
     private final WorkerHost host;
     private final AtomicBoolean hasReportedRemoval = new AtomicBoolean();
 
@@ -84,7 +81,8 @@ public final class PastStates {
 
     private CommandPipeline<?, ?> restore(Logs.Entry event) {
         var name = EntityName.parse(event.log());
-        var pipeline = CommandPipeline.of(Objects.requireNonNull(host.entity(name.type())), name.id(), NO_OUTCOMES);
+        var pipeline = CommandPipeline.of(
+                Objects.requireNonNull(host.entity(name.type())), name.id(), CommandPipeline.Limits.NO_OUTCOMES);
         if (event.revision() > 1 && !event.event().hasCheckpoint())
             await(host.snapshot(event.log(), event.revision()))
                     .ifPresent(snapshot -> pipeline.restore(snapshot.toBuilder()

@@ -11,7 +11,6 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.SnapshotRecord;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** The replay of one entity by one release, an event at a time. */
 final class EntityReplay<S extends Message, E extends Message> {
     private static final int PAGE_EVENTS = 1_000;
-    /** Minimal limits, because outcomes of commands are not needed here. */
-    private static final CommandPipeline.Limits NO_OUTCOMES = new CommandPipeline.Limits(2, Duration.ofSeconds(1));
-
     private final EventStore store;
     private final CommandPipeline<S, E> pipeline;
     private final EntityExtent extent;
@@ -37,7 +33,7 @@ final class EntityReplay<S extends Message, E extends Message> {
         this.store = store;
         this.extent = extent;
         var id = extent.entity().substring(entity.type().name().length() + 1);
-        this.pipeline = CommandPipeline.of(entity, id, NO_OUTCOMES);
+        this.pipeline = CommandPipeline.of(entity, id, CommandPipeline.Limits.NO_OUTCOMES);
         this.start = start.map(snapshot -> snapshot.envelope().getSnapshot()).orElse(null);
     }
 

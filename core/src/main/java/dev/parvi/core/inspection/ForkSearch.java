@@ -94,7 +94,6 @@ final class ForkSearch {
         var last = old.at(old.head());
         if (last == null) return true;
         var tombstone = StoredEvents.record(last);
-        return event.getGeneration() <= tombstone.getGeneration()
-                && event.getTimeMillis() <= tombstone.getTimeMillis();
+        return event.getGeneration() <= tombstone.getGeneration() && event.getTimeMillis() <= tombstone.getTimeMillis();
     }
 }

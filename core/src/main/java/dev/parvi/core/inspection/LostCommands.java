@@ -105,7 +105,8 @@ public final class LostCommands {
     public Summary run() {
         var before = StoreRetries.get(() -> StoredRole.read(old)).role();
         var after = StoreRetries.get(() -> StoredRole.read(current)).role();
-        // If both stores were restored, the store with the later cut counts as the old one, whichever was restored first.
+        // If both stores were restored, the store with the later cut counts as the old one, whichever was restored
+        // first.
         var isLater = after.getGeneration() > before.getGeneration()
                 || after.getRestoredFile() > 0 && before.getRestoredFile() > after.getRestoredFile();
         var keptUntil = (isLater ? after.getLostSinceMillis() : 0) - TIME_MARGIN.toMillis();

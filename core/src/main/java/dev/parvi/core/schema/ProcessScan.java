@@ -38,8 +38,6 @@ import java.util.stream.Stream;
 /** Searches the states of processes for requests and replies that a release would misread. */
 final class ProcessScan {
     private static final int PAGE = 500;
-    private static final CommandPipeline.Limits NO_OUTCOMES = new CommandPipeline.Limits(2, Duration.ofSeconds(1));
-
     /** A request or reply that a process keeps, with the entity type and the rpc that declare it. */
     record Kept(StoredData data, String entityType, String rpc, ByteString bytes) {}
 
@@ -125,7 +123,7 @@ final class ProcessScan {
             }
         };
         var pipeline =
-                CommandPipeline.of(entity, EntityName.parse(extent.entity()).id(), NO_OUTCOMES);
+                CommandPipeline.of(entity, EntityName.parse(extent.entity()).id(), CommandPipeline.Limits.NO_OUTCOMES);
         try {
             List<StoredEvent> page;
             do {

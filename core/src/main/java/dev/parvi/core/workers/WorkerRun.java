@@ -159,10 +159,8 @@ final class WorkerRun {
                 .thenCompose(page -> (page.events().isEmpty()
                                 ? CompletableFuture.completedFuture(false)
                                 : positions.isImported(type))
-                        .<Consumer<Tick>>thenApply(
-                                isImported -> isImported || hasServerChanged()
-                                        ? cycle::reload
-                                        : now -> onPage(page, begun, now)))
+                        .<Consumer<Tick>>thenApply(isImported ->
+                                isImported || hasServerChanged() ? cycle::reload : now -> onPage(page, begun, now)))
                 .exceptionallyCompose(failure -> Failures.cause(failure) instanceof DeliveryStore.CursorLost lost
                         ? CompletableFuture.completedFuture(now -> onLost(lost, now))
                         : CompletableFuture.failedFuture(failure));
@@ -215,9 +213,7 @@ final class WorkerRun {
     private long nextRead(long since) {
         var hasWork = lanes.size() > 0 || lanes.hasChanged() || position.hasTimerChanges() || timers.hasDue();
         var rests = !hasWork && !polling.isHinted() && host.isQuietSince(Math.min(readAt, checkedAt));
-        return rests
-                ? since + WorkerHost.REST.toMillis()
-                : polling.nextRead(since, host.getsAllHints() && !hasWork);
+        return rests ? since + WorkerHost.REST.toMillis() : polling.nextRead(since, host.getsAllHints() && !hasWork);
     }
 
     private void check(Tick now) {

@@ -1,14 +1,5 @@
 package dev.parvi.core.fingerprint;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.util.List;
-import org.objectweb.asm.ConstantDynamic;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Label;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.util.Textifier;
-import org.objectweb.asm.util.TraceMethodVisitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -21,16 +12,25 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.Ledger;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.objectweb.asm.ConstantDynamic;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.Label;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.util.Textifier;
+import org.objectweb.asm.util.TraceMethodVisitor;
 
 /** Tests versions of an entity class, each compiled and loaded as if from a separate jar. */
 class FingerprintTest {
@@ -247,7 +247,8 @@ class FingerprintTest {
         code.visitMethodInsn(Opcodes.INVOKEINTERFACE, "a/B", "c", "()V", true);
         code.visitInvokeDynamicInsn("c", "()V", handle, handle, type, "\n", 1L);
         code.visitJumpInsn(Opcodes.IFEQ, end);
-        for (var constant : List.of(1, 2L, 0.5f, 0.25, "\"\u00e9", type, handle, new ConstantDynamic("c", "J", handle, 1)))
+        for (var constant :
+                List.of(1, 2L, 0.5f, 0.25, "\"\u00e9", type, handle, new ConstantDynamic("c", "J", handle, 1)))
             code.visitLdcInsn(constant);
         code.visitIincInsn(1, -1);
         code.visitTableSwitchInsn(1, 1, end, start);

@@ -35,9 +35,6 @@ public final class StateReplayer {
     private static final int PAGE = 1_000;
     private static final long STORE_SECONDS_MAX = 10;
     private static final Duration REPLAY_MAX = Duration.ofSeconds(20);
-    /** Minimal limits, because outcomes of commands are not needed here. */
-    private static final CommandPipeline.Limits NO_OUTCOMES = new CommandPipeline.Limits(2, Duration.ofSeconds(1));
-
     private final EventStore store;
     private final EntitySnapshots snapshots;
 
@@ -145,7 +142,7 @@ public final class StateReplayer {
         private EventRecord last = EventRecord.getDefaultInstance();
 
         Replay(Entity<S, E> entity, String id) {
-            this.pipeline = CommandPipeline.of(entity, id, NO_OUTCOMES);
+            this.pipeline = CommandPipeline.of(entity, id, CommandPipeline.Limits.NO_OUTCOMES);
             this.name = new EntityName(entity.type().name(), id).text();
         }
 

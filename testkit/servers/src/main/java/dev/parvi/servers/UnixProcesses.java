@@ -30,7 +30,8 @@ public final class UnixProcesses {
      */
     public static boolean signal(String name, List<ProcessHandle> processes) {
         if (!areSupported())
-            throw new UnsupportedOperationException("A server cannot be frozen on Windows, which has no SIG" + name + ".");
+            throw new UnsupportedOperationException(
+                    "A server cannot be frozen on Windows, which has no SIG" + name + ".");
         var command = new ArrayList<>(List.of("sh", "-c", "kill -" + name + " \"$@\"", "parvi-signal"));
         processes.forEach(each -> command.add("" + each.pid()));
         try {

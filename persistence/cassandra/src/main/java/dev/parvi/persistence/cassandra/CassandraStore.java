@@ -102,8 +102,7 @@ final class CassandraStore implements EventStore {
         this.histories = new Histories(name, requests, cql, partitions, conditionalWrites, readers);
         this.deletions = new Deletions(cql, partitions, conditionalWrites, fences);
         this.walk = new RingWalk(requests, cql, partitions);
-        var entityReader =
-                new EntityFeedReader(name, requests, cql, partitions, histories, conditionalWrites, readers);
+        var entityReader = new EntityFeedReader(name, requests, cql, partitions, histories, conditionalWrites, readers);
         this.feed = new Feed(requests, feedCql, epochs, walk, entityReader, settings);
         var appends = new CassandraAppends(
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings, permit);

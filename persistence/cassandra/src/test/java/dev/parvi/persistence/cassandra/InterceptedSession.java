@@ -13,7 +13,8 @@ public final class InterceptedSession {
     private InterceptedSession() {}
 
     /** Passes all requests of an open store to an interceptor, which decides whether to forward them. */
-    public static CqlSession sending(CqlSession real, Function<Statement<?>, CompletionStage<AsyncResultSet>> interceptor) {
+    public static CqlSession sending(
+            CqlSession real, Function<Statement<?>, CompletionStage<AsyncResultSet>> interceptor) {
         return calling(real, "executeAsync", request -> interceptor.apply((Statement<?>) request));
     }
 

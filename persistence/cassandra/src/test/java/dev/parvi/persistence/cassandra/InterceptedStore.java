@@ -11,7 +11,8 @@ import java.util.function.UnaryOperator;
 public final class InterceptedStore {
     private InterceptedStore() {}
 
-    public static EventStore open(PersistenceSettings common, CassandraSettings settings, UnaryOperator<CqlSession> faults) {
+    public static EventStore open(
+            PersistenceSettings common, CassandraSettings settings, UnaryOperator<CqlSession> faults) {
         return CassandraStore.open(common, settings, faults);
     }
 

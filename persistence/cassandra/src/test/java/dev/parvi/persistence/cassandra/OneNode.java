@@ -38,7 +38,8 @@ public final class OneNode {
      */
     static final int SPEED = 5;
     /** Shorten the epochs of the change feed. All stores of a keyspace must use them, or none. */
-    public static final Clocks FAST = new Clocks(() -> SPEED * System.nanoTime(), () -> SPEED * System.currentTimeMillis());
+    public static final Clocks FAST =
+            new Clocks(() -> SPEED * System.nanoTime(), () -> SPEED * System.currentTimeMillis());
 
     /** The server soon refuses to skip deleted rows, which would slow down reads. */
     public static final int ROWS_SKIPPED_MAX = 200;

@@ -46,12 +46,14 @@ public record CassandraSettings(
     private static final int LIVE_ENTITIES_USUAL = 100_000;
 
     public CassandraSettings {
-        KEYS.require(keyspace.matches("[a-zA-Z]\\w{0,47}"), "keyspace", "must be a word of at most 48 letters and digits");
+        KEYS.require(
+                keyspace.matches("[a-zA-Z]\\w{0,47}"), "keyspace", "must be a word of at most 48 letters and digits");
         KEYS.require(replicationFactor >= 0, "replication-factor", "must not be negative");
         KEYS.require(requestTimeout.toMillis() >= 100, "request-timeout", "must be at least 100ms");
         KEYS.require(askAnotherAfter.toMillis() >= 10, "ask-another-after", "must be at least 10ms");
         KEYS.require(connectTimeout.toMillis() >= 100, "connect-timeout", "must be at least 100ms");
-        KEYS.require(resolveTimeout.compareTo(requestTimeout) > 0, "resolve-timeout", "must be longer than request-timeout");
+        KEYS.require(
+                resolveTimeout.compareTo(requestTimeout) > 0, "resolve-timeout", "must be longer than request-timeout");
         KEYS.require(inFlightMax >= 1, "in-flight-max", "must be at least 1");
         KEYS.require(appendBytesMax >= 1 << 20, "append-bytes-max", "must be at least 1MiB");
         KEYS.require(appendBytesMax <= 8 << 20, "append-bytes-max", "must be at most 8MiB");
@@ -133,8 +135,8 @@ public record CassandraSettings(
             var wanted = List.of(values()).stream()
                     .filter(scope -> scope.name().toLowerCase(Locale.ROOT).equals(word))
                     .findFirst();
-            return wanted.orElseThrow(
-                    () -> new IllegalArgumentException(KEYS.path() + ".scope is \"" + word + "\": write local or global"));
+            return wanted.orElseThrow(() ->
+                    new IllegalArgumentException(KEYS.path() + ".scope is \"" + word + "\": write local or global"));
         }
     }
 
@@ -176,7 +178,8 @@ public record CassandraSettings(
                     user,
                     SavedText.read(Path.of(file)).lines().findFirst().orElse("").strip());
         } catch (IOException | InvalidPathException unreadable) {
-            throw new IllegalArgumentException(KEYS.path() + ".password-file cannot be read: " + unreadable, unreadable);
+            throw new IllegalArgumentException(
+                    KEYS.path() + ".password-file cannot be read: " + unreadable, unreadable);
         }
     }
 }

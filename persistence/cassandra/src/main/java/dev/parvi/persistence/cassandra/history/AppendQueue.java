@@ -36,7 +36,8 @@ public final class AppendQueue {
     private long unansweredBytes;
     private boolean closed;
 
-    public AppendQueue(Appends appends, PersistenceSettings common, CassandraSettings settings, StoreCounters counters) {
+    public AppendQueue(
+            Appends appends, PersistenceSettings common, CassandraSettings settings, StoreCounters counters) {
         this.appends = appends;
         this.common = common;
         this.counters = counters;

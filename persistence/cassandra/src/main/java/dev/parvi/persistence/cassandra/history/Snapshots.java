@@ -31,7 +31,8 @@ public final class Snapshots {
     private final boolean verify;
     private final Executor readers;
 
-    public Snapshots(String store, Requests requests, Cql cql, Partitions partitions, boolean verify, Executor readers) {
+    public Snapshots(
+            String store, Requests requests, Cql cql, Partitions partitions, boolean verify, Executor readers) {
         this.store = store;
         this.requests = requests;
         this.cql = cql;

@@ -5,7 +5,6 @@ import dev.parvi.persistence.cassandra.connection.CassandraSettings.Growth;
 import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
 import dev.parvi.persistence.cassandra.connection.Requests;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +80,8 @@ final class ListSlices {
     /** Counts, announces or uses a width, at most once in an interval. After a failure or a change of the node, it announces again. */
     synchronized void grow(long index) {
         var last = lastSteps.get(index);
-        if (last != null && clocks.now().nanos() - last.nanos < growth.interval().toNanos()) return;
+        if (last != null
+                && clocks.now().nanos() - last.nanos < growth.interval().toNanos()) return;
         lastSteps.put(index, new Step(clocks.now().nanos(), 0));
         var width = Failures.await(read(index));
         int next = WIDTHS.stream().filter(each -> each > width.used).findFirst().orElse(0);

@@ -259,7 +259,8 @@ final class TimersIT {
     }
 
     private EventStore open(UnaryOperator<CqlSession> faults, Clocks clocks) {
-        return InterceptedStore.open(OneNode.settings(url), CassandraSettings.from(OneNode.config(url)), faults, clocks);
+        return InterceptedStore.open(
+                OneNode.settings(url), CassandraSettings.from(OneNode.config(url)), faults, clocks);
     }
 
     /** Holds back the rows of timers by time, as a paused node does. */
