@@ -7,6 +7,8 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Holds back all requests of a node's workers after a number of them. The node has crashed there, unless the test lets it continue. */
 final class Freeze {
@@ -19,7 +21,8 @@ final class Freeze {
         this.requestsLeft = requests;
         for (var method : DeliveryStore.class.getMethods())
             if (method.getReturnType() == CompletableFuture.class)
-                node.faults.put(method.getName(), arguments -> request(node.store, method, arguments));
+                node.faults.put(
+                        method.getName(), arguments -> request(node.store, overload(method, arguments), arguments));
         var schedule = Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Schedule.class},
@@ -27,6 +30,15 @@ final class Freeze {
                         ? request(node.store.schedule(), method, arguments)
                         : method.invoke(node.store.schedule(), arguments));
         node.faults.put("schedule", none -> schedule);
+    }
+
+    /** Faults are registered by name, and the JVM lists the overloads of a name in any order. */
+    private static Method overload(Method named, Object @Nullable [] arguments) {
+        return Stream.of(DeliveryStore.class.getMethods())
+                .filter(method -> method.getName().equals(named.getName())
+                        && method.getParameterCount() == (arguments == null ? 0 : arguments.length))
+                .findFirst()
+                .orElseThrow();
     }
 
     private CompletableFuture<?> request(Object target, Method method, Object[] arguments) {
