@@ -37,7 +37,6 @@ import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.MethodNode;
-import org.objectweb.asm.util.Textifier;
 import org.objectweb.asm.util.TraceMethodVisitor;
 
 /** The instructions in the author's code that replay can reach, as text. The package documentation defines reachability. */
@@ -190,7 +189,7 @@ final class ReplayCode {
     }
 
     private void write(ClassNode type, MethodNode method) {
-        var printer = new Textifier();
+        var printer = new InstructionText();
         method.accept(new Follower(new TraceMethodVisitor(printer)));
         var written = new StringWriter();
         printer.print(new PrintWriter(written, true));

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +30,6 @@ import org.objectweb.asm.ConstantDynamic;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.Label;
 import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.util.Textifier;
 import org.objectweb.asm.util.TraceMethodVisitor;
 
 /** Tests versions of an entity class, each compiled and loaded as if from a separate jar. */
@@ -230,7 +230,7 @@ class FingerprintTest {
     /** The fingerprint is a digest of ASM's text. The entity above lacks most kinds of instructions. */
     @Test
     void asm_writes_each_kind_of_instruction_as_in_earlier_releases() {
-        var printer = new Textifier();
+        var printer = new InstructionText();
         var code = new TraceMethodVisitor(printer);
         var start = new Label();
         var end = new Label();
@@ -246,6 +246,9 @@ class FingerprintTest {
         code.visitFieldInsn(Opcodes.GETFIELD, "a/B", "c", "J");
         code.visitMethodInsn(Opcodes.INVOKEINTERFACE, "a/B", "c", "()V", true);
         code.visitInvokeDynamicInsn("c", "()V", handle, handle, type, "\n", 1L);
+        var cases = IntStream.range(0, 200).mapToObj(n -> new ConstantDynamic("c", "J", handle, "case " + n));
+        code.visitInvokeDynamicInsn("typeSwitch", "()V", handle, cases.toArray());
+        code.visitInvokeDynamicInsn("none", "()V", handle);
         code.visitJumpInsn(Opcodes.IFEQ, end);
         for (var constant :
                 List.of(1, 2L, 0.5f, 0.25, "\"\u00e9", type, handle, new ConstantDynamic("c", "J", handle, 1)))
@@ -259,7 +262,7 @@ class FingerprintTest {
         var text = new StringWriter();
         printer.print(new PrintWriter(text, true));
 
-        assertThat(text.toString().hashCode()).as(text.toString()).isEqualTo(-457821317);
+        assertThat(text.toString().hashCode()).as(text.toString()).isEqualTo(-1839006651);
     }
 
     @Test
