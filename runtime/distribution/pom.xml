@@ -32,6 +32,17 @@
             <id>old-libraries</id>
             <phase>prepare-package</phase>
             <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <excludes>
+                    <exclude>published-pom.xml</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -56,6 +56,16 @@ class CheckoutIT {
     }
 
     @Test
+    void install_works_as_the_first_command() {
+        succeeds("./parvi install --to ../installed");
+        assertThat(succeeds("../installed/bin/parvi --version")).contains("Parvi " + REPOSITORY.version());
+        assertThat(folder.resolve(
+                        "artifacts/dev/parvi/parvi-parent/%1$s/parvi-parent-%1$s.pom".formatted(REPOSITORY.version())))
+                .content()
+                .doesNotContain("${revision}");
+    }
+
+    @Test
     void a_failed_run_names_each_test_with_its_log_and_a_command_that_repeats_it() throws IOException {
         write("BrokenTest", "@Test void it_fails() { fail(\"the first reason\"); } @Test void it_passes() {}");
         write("BrokenIT", "@Tag(\"long\") @Test void it_fails() { fail(\"the second reason\"); }");
