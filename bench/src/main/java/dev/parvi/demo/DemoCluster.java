@@ -38,7 +38,10 @@ final class DemoCluster implements AutoCloseable {
                     "--set",
                     "parvi.console.commands=on",
                     "--set",
-                    "parvi.metrics.interval=1s"));
+                    "parvi.metrics.interval=1s",
+                    // The data is deleted at the end.
+                    "--set",
+                    "parvi.node.accepted-risks=[single-copy, no-backup]"));
         cluster.nodes.forEach(ProcessNode::awaitReady);
         return cluster;
     }

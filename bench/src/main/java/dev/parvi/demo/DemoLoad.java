@@ -26,6 +26,9 @@ final class DemoLoad implements AutoCloseable {
             random -> new Call(
                     "/account/" + someone(random) + "/withdraw", "{\"amount\": " + (1 + random.nextInt(20)) + "}"),
             random -> new Call(
+                    "/wire/w" + random.nextInt(Integer.MAX_VALUE) + "/run",
+                    "{\"from\": \"" + someone(random) + "\", \"to\": \"" + someone(random) + "\", \"amount\": 5}"),
+            random -> new Call(
                     "/playback/" + someone(random) + "/watch",
                     "{\"titleId\": \"film-" + random.nextInt(9) + "\", \"positionSeconds\": " + random.nextInt(5_400)
                             + ", \"lengthSeconds\": 5400}"),

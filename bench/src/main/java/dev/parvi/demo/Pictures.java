@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 /** Takes the screenshots of the documentation: pages of the console while the nodes are under load. */
 final class Pictures {
     private static final int WIDTH = 1200;
-    private static final int HEIGHT = 800;
+
+    /** A picture is as high as its page, and at least this high. */
+    private static final int HEIGHT = 400;
+
     private static final int SETTLED_MILLIS = 3_000;
     /** The time in which the rates settle and the risks are tested. */
     private static final int LOOK_ON_MILLIS = 45_000;
@@ -37,20 +40,24 @@ final class Pictures {
         page.navigate(console + "#/entity/account/alice");
         page.getByLabel("Revision", new Page.GetByLabelOptions().setExact(true)).fill("3");
         take(page, "entity/account/alice", "entity");
-        TestNode.send(
-                "POST",
-                nodes.get(0).url() + "/transfer/rent/start",
-                "{\"from\": \"alice\", \"to\": \"bob\", \"amount\": 1}");
-        // A timeline is read once, so the transfer must have ended.
+        runWire(nodes.get(0).url());
+        // A timeline is read once, so the process must have ended.
         page.waitForTimeout(SETTLED_MILLIS);
-        take(page, "timeline/1/transfer/rent", "timeline");
+        take(page, "timeline/1/wire/house", "timeline");
+    }
+
+    /** The amount needs an approval, so {@code Run} is answered with 202. */
+    private static void runWire(String url) throws IOException {
+        TestNode.send("POST", url + "/account/ivan/deposit", "{\"amount\": 300000}");
+        TestNode.send("POST", url + "/wire/house/run", "{\"from\": \"ivan\", \"to\": \"judy\", \"amount\": 250000}");
+        TestNode.send("POST", url + "/wire/house/approve", "{}");
     }
 
     private void take(Page page, String hash, String name) {
         page.evaluate("hash => { location.hash = hash; }", "#/" + hash);
         page.waitForTimeout(SETTLED_MILLIS);
         var file = folder.resolve("console-" + name + ".png");
-        page.screenshot(new Page.ScreenshotOptions().setPath(file));
+        page.screenshot(new Page.ScreenshotOptions().setPath(file).setFullPage(true));
         progress.accept(file);
     }
 }
