@@ -34,7 +34,7 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
     /** A killed owner reports no change, and a reply may also depend on the time. */
     private static final Duration ASKED_EVERY = Duration.ofSeconds(2);
 
-    private static final long PAUSE_MILLIS = 50;
+    private static final Duration PAUSE = Duration.ofMillis(50);
 
     /** Reports the changes of entities. */
     public interface Changes {
@@ -132,13 +132,17 @@ public record ReplyWait(EntityClient client, Changes changes, BooleanSupplier is
                 .thenApply(done -> found.get());
     }
 
-    /** The pause keeps an entity that cannot be watched from being asked without end. */
     private CompletableFuture<Void> changed(EntityCommand about, long revision, Duration atMost) {
         return changes.await(about, revision, atMost)
                 .exceptionally(unwatched -> revision)
-                .thenCompose(head -> head > revision
-                        ? Futures.done()
-                        : CompletableFuture.runAsync(
-                                () -> {}, CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)));
+                .thenCompose(head -> head > revision ? Futures.done() : pause(about.deadline()));
+    }
+
+    /** Keeps an entity that cannot be watched from being asked without end. It ends at the deadline, because the caller gives up soon after it. */
+    private static CompletableFuture<Void> pause(Instant deadline) {
+        var left = Duration.between(Instant.now(), deadline);
+        if (left.isNegative()) return Futures.done();
+        var nanos = (left.compareTo(PAUSE) < 0 ? left : PAUSE).toNanos();
+        return CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS));
     }
 }

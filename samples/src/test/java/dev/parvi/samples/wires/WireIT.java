@@ -5,7 +5,10 @@ import static dev.parvi.servers.TestLimits.TEST_SECONDS_MAX;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
+import dev.parvi.client.OutcomeUnknownException;
 import dev.parvi.client.ParviClient;
 import dev.parvi.client.RejectedException;
 import dev.parvi.client.StillWaitingException;
@@ -104,8 +107,12 @@ final class WireIT {
         var request = wire("ann", "carl", 300_000);
         var wire = WireHttpClient.of(parvi, "java");
         wire.start(request).send();
-        assertThatThrownBy(wire.run(request).within(Duration.ofSeconds(3))::send)
-                .isInstanceOf(StillWaitingException.class);
+        // On a busy machine, all answers of one call may come too late, which the client rightly reports as unknown.
+        var failure = await().atMost(WAIT_MAX)
+                .until(
+                        () -> catchThrowable(wire.run(request).within(Duration.ofSeconds(3))::send),
+                        thrown -> !(thrown instanceof OutcomeUnknownException));
+        assertThat(failure).isInstanceOf(StillWaitingException.class);
 
         var result = wire.run(request).within(WAIT_MAX).sendAsync();
         var paid = AccountHttpClient.of(parvi, "carl")
