@@ -29,6 +29,6 @@ class ReplyWaitTest {
         var result = new ReplyWait(command -> completedFuture(unchanged), none, () -> false)
                 .until(query, unchanged, reply -> false);
 
-        assertThat(result).isCompletedWithValue(Optional.empty());
+        assertThat(result.getNow(null)).isEqualTo(Optional.empty());
     }
 }
