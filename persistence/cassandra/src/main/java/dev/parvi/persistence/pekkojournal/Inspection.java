@@ -3,7 +3,6 @@ package dev.parvi.persistence.pekkojournal;
 import dev.parvi.persistence.pekkojournal.JournalFinding.ClassifiedRow;
 import dev.parvi.persistence.pekkojournal.JournalFinding.Contested;
 import dev.parvi.persistence.pekkojournal.JournalFinding.Gap;
-import dev.parvi.persistence.pekkojournal.JournalReport.Progress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,8 +40,8 @@ final class Inspection {
         return new OneId(persistenceId, isBeginning);
     }
 
-    Progress progress() {
-        return new Progress(ids.sum(), events.sum(), took());
+    JournalProgress progress() {
+        return new JournalProgress(ids.sum(), events.sum(), took());
     }
 
     JournalReport report() {

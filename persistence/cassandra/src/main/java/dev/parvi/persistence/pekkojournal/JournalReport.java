@@ -36,12 +36,4 @@ public record JournalReport(
     public boolean isClean() {
         return doubles == 0 && gaps == 0 && lost() == 0;
     }
-
-    /** The progress of an inspection or an import. */
-    public record Progress(long persistenceIds, long events, Duration since) {
-        /** Returns the average number of events per second. */
-        public long rate() {
-            return events * 1_000 / Math.max(1, since.toMillis());
-        }
-    }
 }

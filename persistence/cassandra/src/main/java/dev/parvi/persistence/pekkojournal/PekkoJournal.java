@@ -4,7 +4,6 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.typesafe.config.Config;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.cassandra.connection.CassandraConnection;
-import dev.parvi.persistence.pekkojournal.JournalReport.Progress;
 import dev.parvi.persistence.pekkojournal.JournalTables.PartitionKey;
 import java.time.Duration;
 import java.util.Optional;
@@ -54,7 +53,7 @@ public final class PekkoJournal implements AutoCloseable {
      * @param onFinding receives findings from one thread at a time, one persistence id after the other
      * @param onProgress called about once a second
      */
-    public JournalReport inspect(Consumer<JournalFinding> onFinding, Consumer<Progress> onProgress) {
+    public JournalReport inspect(Consumer<JournalFinding> onFinding, Consumer<JournalProgress> onProgress) {
         var inspection = new Inspection(onFinding);
         walk(
                 new JournalWalk.Visitor() {

@@ -2,7 +2,6 @@ package dev.parvi.persistence.pekkojournal;
 
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.UnusableStore;
-import dev.parvi.persistence.pekkojournal.JournalReport.Progress;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -43,10 +42,10 @@ public final class PekkoJournalImport {
      * @param onRefusal receives refused entities from one thread at a time
      * @param onProgress called about once a second
      */
-    public Result run(Consumer<Refusal> onRefusal, Consumer<Progress> onProgress) {
+    public Result run(Consumer<Refusal> onRefusal, Consumer<JournalProgress> onProgress) {
         journal.forEach(
                 replay -> take(replay, onRefusal),
-                () -> onProgress.accept(new Progress(entities.sum(), stored.sum() + wereThere.sum(), took())));
+                () -> onProgress.accept(new JournalProgress(entities.sum(), stored.sum() + wereThere.sum(), took())));
         return new Result(entities.sum(), leftOut.sum(), stored.sum(), wereThere.sum(), refused.sum(), took());
     }
 

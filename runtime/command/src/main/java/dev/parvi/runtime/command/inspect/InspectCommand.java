@@ -1,8 +1,8 @@
 package dev.parvi.runtime.command.inspect;
 
 import dev.parvi.core.copy.Totals;
+import dev.parvi.persistence.pekkojournal.JournalProgress;
 import dev.parvi.persistence.pekkojournal.JournalReport;
-import dev.parvi.persistence.pekkojournal.JournalReport.Progress;
 import dev.parvi.persistence.pekkojournal.PekkoJournal;
 import dev.parvi.runtime.command.options.LogSetup;
 import dev.parvi.runtime.command.options.ProgressLine;
@@ -89,7 +89,7 @@ public final class InspectCommand implements Callable<Integer> {
         return report;
     }
 
-    private static Totals read(Progress soFar) {
+    private static Totals read(JournalProgress soFar) {
         return new Totals(soFar.persistenceIds(), soFar.events(), 0);
     }
 }
