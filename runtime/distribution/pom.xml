@@ -144,6 +144,7 @@
                 <goals><goal>makeBom</goal></goals>
                 <configuration>
                   <outputFormat>json</outputFormat>
+                  <skipNotDeployed>false</skipNotDeployed>
                   <includeProvidedScope>true</includeProvidedScope>
                   <includeTestScope>false</includeTestScope>
                   <includeLicenseText>true</includeLicenseText>

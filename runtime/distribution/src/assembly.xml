@@ -42,6 +42,10 @@
       </excludes>
     </fileSet>
     <fileSet>
+      <directory>../../deploy/helm/sizes</directory>
+      <outputDirectory>helm/sizes</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>../../deploy/monitoring</directory>
       <outputDirectory>helm</outputDirectory>
       <includes>

@@ -73,8 +73,8 @@ class ReleaseCommandIT {
         succeeds("mkdir central && cd central && jar xf ../files/parvi-maven-9.8.7.zip");
         checkTheBundleForCentral();
         succeeds(
-                "for file in files/*.{gz,tgz} central/dev/parvi/*/*/*.{pom,jar}; do gpg --verify $file.asc $file; done");
-        assertThat(succeeds("tar -xOf files/parvi-9.8.7.tgz parvi/Chart.yaml parvi/alerts.yaml"))
+                "for file in files/*.{gz,tgz,zip} central/dev/parvi/*/*/*.{pom,jar}; do gpg --verify $file.asc $file; done");
+        assertThat(succeeds("tar -xOf files/parvi-9.8.7.tgz parvi/Chart.yaml parvi/alerts.yaml parvi/sizes/small.yaml"))
                 .contains("\nversion: 9.8.7\n", "appVersion: 9.8.7\n", "alert:");
         assertThat(succeeds("tar -xOf files/parvi-client-9.8.7.tgz package/package.json package/dist/index.js"))
                 .contains("\"version\": \"9.8.7\"", "export ")
@@ -82,6 +82,10 @@ class ReleaseCommandIT {
 
         succeeds("tar -xzf files/parvi-9.8.7.tar.gz && mkdir -p artifacts && cp -R parvi-9.8.7/maven/. artifacts");
         assertThat(succeeds("parvi-9.8.7/bin/parvi --version")).contains("Parvi 9.8.7", commit);
+        for (var licences : List.of("LICENSE", "THIRD-PARTY.txt", "bom.json"))
+            assertThat(folder.resolve("parvi-9.8.7").resolve(licences))
+                    .content()
+                    .contains("Apache");
         succeeds("parvi-9.8.7/bin/parvi new shop --auction");
         var build = "cd shop && '" + REPOSITORY.root().resolve("mvnw") + "' clean package";
         assertThat(succeeds(build)).contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0");

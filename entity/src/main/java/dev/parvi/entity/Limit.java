@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
  * process.step("charge", invoice, Retry.forever().limitedBy(PROVIDER.forKey(tenant)), key -> ...);  // right
  * process.step("charge", invoice, Retry.forever().limitedBy(Limit.named(tenant)), key -> ...);      // wrong
  * }</pre>
+ *
+ * <p>The wrong line creates a separate limit for each tenant, so nothing limits their calls together.
  */
 public final class Limit {
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");

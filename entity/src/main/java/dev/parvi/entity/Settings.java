@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of your own code. A node passes them to an entity, a consumer or a Kafka handler whose constructor has this parameter:
+ * The settings of your own code. A node passes them to an entity, a process, a consumer or a Kafka handler whose constructor has this parameter:
  *
  * <pre>{@code
  * public Payments(Settings settings) {

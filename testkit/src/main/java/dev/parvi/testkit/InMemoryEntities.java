@@ -31,6 +31,10 @@ public final class InMemoryEntities implements EntityClient {
         this.node = node;
     }
 
+    /**
+     * Returns an empty store with these entity types, which may be none if {@link #with} adds a process. The entities' time is that of the clock,
+     * plus what {@link #advance} has added. Use {@link Clock#fixed} if a test compares times, such as those of steps under a limit.
+     */
     public static InMemoryEntities of(Clock clock, Entity<?, ?>... entities) {
         return new InMemoryEntities(new MemoryNode(clock, List.of(entities), event -> {}));
     }
@@ -55,7 +59,10 @@ public final class InMemoryEntities implements EntityClient {
         return node.now();
     }
 
-    /** Lets time pass for the entities: sends the commands that consumers have scheduled for this time, and lets idle entities and old keys expire. */
+    /**
+     * Lets time pass, and does what becomes due: timeouts and sleeps of processes end, steps are retried or get their turn under a limit, scheduled
+     * commands are sent, and idle entities and old keys expire.
+     */
     public synchronized void advance(Duration time) {
         node.advanceTo(node.now().plus(time));
         onChange();
