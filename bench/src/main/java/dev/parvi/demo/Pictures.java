@@ -1,6 +1,7 @@
 package dev.parvi.demo;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.parvi.testkit.ProcessNode;
 import dev.parvi.testkit.TestNode;
@@ -39,17 +40,23 @@ final class Pictures {
 
         page.navigate(console + "#/entity/account/alice");
         page.getByLabel("Revision", new Page.GetByLabelOptions().setExact(true)).fill("3");
+        page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Send"))
+                .waitFor();
         take(page, "entity/account/alice", "entity");
         runWire(nodes.get(0).url());
-        // A timeline is read once, so the process must have ended.
         page.waitForTimeout(SETTLED_MILLIS);
-        take(page, "timeline/1/wire/house", "timeline");
+        take(page, "processes/wire/house", "timeline");
     }
 
-    /** The amount needs an approval, so {@code Run} is answered with 202. */
+    /** The amount needs an approval. */
     private static void runWire(String url) throws IOException {
         TestNode.send("POST", url + "/account/ivan/deposit", "{\"amount\": 300000}");
-        TestNode.send("POST", url + "/wire/house/run", "{\"from\": \"ivan\", \"to\": \"judy\", \"amount\": 250000}");
+        TestNode.send(
+                "POST",
+                url + "/wire/house/run",
+                "{\"from\": \"ivan\", \"to\": \"judy\", \"amount\": 250000}",
+                "Prefer",
+                "respond-async");
         TestNode.send("POST", url + "/wire/house/approve", "{}");
     }
 
