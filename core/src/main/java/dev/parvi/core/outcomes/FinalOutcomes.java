@@ -153,29 +153,39 @@ final class FinalOutcomes<P> {
     }
 
     /**
-     * The attempts of a command share a look-up. If each took a round, a slow store would answer only those that their sender has given up. Another
-     * command with the same key waits for the next round, which finds the outcome of the first.
+     * The attempts of a command share a look-up, also those that arrive while it runs. If each took a round, a slow store would answer only those
+     * that their sender has given up. Another command with the same key waits for the next round, which finds the outcome of the first.
      */
     private void lookUp() {
         refuseReplaced();
         var searches = new HashMap<String, Search>();
+        var found = takeWaiting(searches, ROUND_COMMANDS_MAX);
+        owner.when(CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new)), (done, failure) -> {
+            if (failure != null) refuseAll();
+            if (lookingUp.isEmpty()) nextRound();
+            else {
+                found.addAll(takeWaiting(searches, searches.size()));
+                decide(found.stream().map(CompletableFuture::join).toList());
+            }
+        });
+    }
+
+    /** Moves waiting commands into the round, and begins searches for them up to this number. Returns the search result of each. */
+    private List<CompletableFuture<Optional<OutcomeRecord>>> takeWaiting(
+            Map<String, Search> searches, int searchesMax) {
         var found = new ArrayList<CompletableFuture<Optional<OutcomeRecord>>>();
         for (var each = waiting.iterator(); each.hasNext(); ) {
             var pending = each.next();
             var command = owner.command(pending);
             var key = KeySpelling.unquoted(command.idempotencyKey());
-            if (searches.size() == ROUND_COMMANDS_MAX && !searches.containsKey(key)) continue;
+            if (searches.size() == searchesMax && !searches.containsKey(key)) continue;
             var search = searches.computeIfAbsent(key, first -> new Search(command, find(command)));
             if (!search.isFor(command)) continue;
             lookingUp.add(pending);
             found.add(search.result);
             each.remove();
         }
-        owner.when(CompletableFuture.allOf(found.toArray(CompletableFuture<?>[]::new)), (done, failure) -> {
-            if (failure != null) refuseAll();
-            if (lookingUp.isEmpty()) nextRound();
-            else decide(found.stream().map(CompletableFuture::join).toList());
-        });
+        return found;
     }
 
     /** The memory is read now, because commands of clients may push the outcome out of it. A deleted entity has none in memory. */

@@ -66,6 +66,21 @@ class FinalOutcomesTest {
                 .allMatch(answer -> answer.join().equals(new Completed(2, total(30), true)));
     }
 
+    /** The store is so slow that the sender gives up an attempt during each look-up, and sends the next. */
+    @Test
+    void an_attempt_that_arrives_during_a_look_up_gets_its_result() {
+        node.add("a", 100).ask(TAKE);
+        var copy = copyThatHasForgottenKeys();
+        var attempts = new ArrayList<CompletableFuture<CommandOutcome>>();
+        copy.onLookUp = () -> {
+            if (attempts.size() < 10) attempts.add(copy.enqueue(TAKE));
+        };
+
+        copy.ask(TAKE);
+
+        assertThat(attempts).map(CompletableFuture::join).containsExactly(new Completed(2, total(30), true));
+    }
+
     @Test
     void of_waiting_attempts_the_first_in_time_is_decided_and_the_others_get_its_outcome() {
         node.add("a", 200);

@@ -36,6 +36,7 @@ final class LedgerCopy implements Owner<LedgerCopy.Call>, CommandPipeline.Archiv
     private final Queue<Runnable> appends = new ArrayDeque<>();
     private boolean hasFailed;
     int lookUps;
+    Runnable onLookUp = () -> {};
 
     record Call(EntityCommand command, CompletableFuture<CommandOutcome> answer) {}
 
@@ -118,6 +119,7 @@ final class LedgerCopy implements Owner<LedgerCopy.Call>, CommandPipeline.Archiv
     public CompletableFuture<Optional<OutcomeRecord>> find(
             String entity, String key, Predicate<OutcomeRecord> isWanted) {
         lookUps++;
+        onLookUp.run();
         return logs.find(entity, key, Long.MAX_VALUE)
                 .thenApply(found -> found.stream()
                         .map(entry -> OutcomeRecords.in(entry.event()))
