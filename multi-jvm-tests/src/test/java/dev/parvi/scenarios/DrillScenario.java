@@ -42,7 +42,7 @@ class DrillScenario {
         var drill = drill("--seed=1", "--seconds=19", "--nodes=2", "--only=kill-one", "--type=wire", "--type=account");
 
         assertThat(drill.exit).as(drill.output).isZero();
-        assertThat(drill.output).containsPattern("and [1-9]\\d* of their commands are stored");
+        assertThat(drill.output).containsPattern("processes that have ended: [1-9]");
     }
 
     @Test

@@ -320,6 +320,7 @@ final class Drill {
             effects = effects(store, consumers, clocks);
         }
         if (effects.events() > 0) console.print(effects.toString());
+        if (effects.endedProcesses() > 0) console.print("processes that have ended: " + effects.endedProcesses());
         return effects;
     }
 

@@ -5,6 +5,7 @@ import dev.parvi.core.delivery.DeliveryClient;
 import dev.parvi.core.delivery.DeliveryContext;
 import dev.parvi.core.delivery.DurableStep;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.timers.Schedule.Change;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.CommandPipeline;
@@ -71,6 +72,7 @@ final class Effects implements Checker {
     private final Set<String> deletedSources = new HashSet<>();
 
     private long events;
+    private long endedProcesses;
 
     private Effects(ScheduledEffects scheduled) {
         this.scheduled = scheduled;
@@ -123,6 +125,7 @@ final class Effects implements Checker {
         var isFirst = seen.add(entity);
         if (CommandPipeline.isTombstone(event) || event.getForgotten() > 0 || isFirst && event.hasCheckpoint())
             deleted.add(entity);
+        if (StoredCalls.eventIn(new Logs.Entry(entity, revision, event)).hasEnded()) endedProcesses++;
         var key = event.getOutcome().getIdempotencyKey();
         if (!event.hasOutcome() || DrillClient.Key.isValid(key)) return;
         var stored = new Stored(entity, revision, event.getOutcome());
@@ -252,6 +255,10 @@ final class Effects implements Checker {
 
     long events() {
         return events;
+    }
+
+    long endedProcesses() {
+        return endedProcesses;
     }
 
     /** Returns a sentence with the number of events and effects. */
