@@ -304,7 +304,7 @@ public record EntityCommand(
     }
 
     /**
-     * Returns whether the receiver stores the outcome even if it has no events. A consumer asks that of a query by giving it a key.
+     * Returns whether the receiver stores the outcome even if it has no events. To have the reply to a query stored, a consumer gives the query a key.
      *
      * @hidden
      */

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
  * <pre>{@code
  * static final Limit PROVIDER = Limit.named("provider").atOnce(5).perSecond(20);
  *
- * process.step("charge", invoice, Retry.forever().limitedBy(PROVIDER.forKey(tenant)), key -> ...);  // right
- * process.step("charge", invoice, Retry.forever().limitedBy(Limit.named(tenant)), key -> ...);      // wrong
+ * process.step("charge", invoice, Retry.forever().limitedBy(PROVIDER.forKey(tenant)), key -> ...);        // right
+ * process.step("charge", invoice, Retry.forever().limitedBy(Limit.named(tenant).atOnce(5)), key -> ...);  // wrong
  * }</pre>
  *
  * <p>The wrong line creates a separate limit for each tenant, so nothing limits their calls together.
