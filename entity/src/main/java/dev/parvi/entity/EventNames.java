@@ -2,6 +2,7 @@ package dev.parvi.entity;
 
 import dev.parvi.protobuf.EventCause;
 import dev.parvi.protobuf.EventRecord;
+import dev.parvi.protobuf.EventRecordOrBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -26,6 +27,14 @@ final class EventNames {
             cause.setRequestDigest(RequestDigest.of(command.request()));
     }
 
+    /** Returns whether a consumer's command without a cause key has named this event, which is its first. */
+    static boolean isOfKey(EventRecord first, String key) {
+        var cause = EventCause.newBuilder().setKey(KeySpelling.unquoted(key)).setMethod(first.getMethod());
+        return first.getName()
+                .equals(RequestDigest.of(
+                        cause.setKind(kindOf(first)).setNumber(1).build()));
+    }
+
     private static String keyOf(EntityCommand command) {
         if (OwnEvents.isCommand(command)) return Long.toString(command.expectedRevision());
         return KeySpelling.unquoted(command.causeKey().isEmpty() ? command.idempotencyKey() : command.causeKey());
@@ -40,11 +49,11 @@ final class EventNames {
     }
 
     /** A repetition may find another state, and store other events. Each kind is counted on its own, so that none gets the name of another. */
-    private static int kindOf(EventRecord.Builder event) {
+    private static int kindOf(EventRecordOrBuilder event) {
         try {
             return event.getPayload().newCodedInput().readTag();
         } catch (IOException impossible) {
-            throw new UncheckedIOException("the event was serialized just now", impossible);
+            throw new UncheckedIOException("a serialized event begins with a tag", impossible);
         }
     }
 }

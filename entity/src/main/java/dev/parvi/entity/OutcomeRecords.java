@@ -79,6 +79,11 @@ public final class OutcomeRecords {
         return principal.isEmpty() ? ByteString.EMPTY : digest(StringValue.of(outcome.getIdempotencyKey() + principal));
     }
 
+    /** Returns whether the events of a consumer's command are named by its idempotency key, and not by the name of its cause. */
+    public static boolean isNamedByKey(EventRecord first, OutcomeRecord outcome) {
+        return EventNames.isOfKey(first, outcome.getIdempotencyKey());
+    }
+
     /** Returns the digest by which requests are compared. */
     public static ByteString digest(Message request) {
         return RequestDigest.of(request);

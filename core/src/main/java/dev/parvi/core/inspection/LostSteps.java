@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.core.copy.WorkerPool;
 import dev.parvi.core.delivery.EventKeys;
+import dev.parvi.core.inspection.KeyChanges.Change;
 import dev.parvi.core.inspection.LostCommands.Status;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,13 +43,12 @@ public final class LostSteps {
 
     private final EventStore old;
     private final EventStore current;
-    private final ToLongFunction<Origin.Event> repetition;
+    private final KeyChanges changes;
 
-    /** @param repetition returns the place in the current store of the event that repeats a lost one, or 0 */
-    public LostSteps(LostCommands.Pair stores, ToLongFunction<Origin.Event> repetition) {
+    public LostSteps(LostCommands.Pair stores, List<LostCommands.Missing> commands) {
         this.old = stores.old();
         this.current = stores.current();
-        this.repetition = repetition;
+        this.changes = new KeyChanges(stores, commands);
     }
 
     /**
@@ -58,7 +57,7 @@ public final class LostSteps {
      * @param key what its code has got for the other system; empty if the event is purged
      * @param result null if no attempt has ended it
      * @param status repeated if it has a result in the current store
-     * @param hasOtherKey whether it gets or has got another key in the current store
+     * @param keyChange whether it gets or has got another key in the current store
      */
     public record Step(
             Origin.Event cause,
@@ -66,7 +65,7 @@ public final class LostSteps {
             String key,
             @Nullable StepResult result,
             Status status,
-            boolean hasOtherKey) {}
+            Change keyChange) {}
 
     /** Returns the steps for the events of entities with this prefix. Reports logs that it cannot read to the listener. */
     public List<Step> find(String prefix, LostCommands.Listener listener) {
@@ -102,7 +101,7 @@ public final class LostSteps {
         byProcess.forEach((process, events) -> {
             var name = nameIn(old, process).orElse(ByteString.EMPTY);
             var done = endedInJournal(process);
-            var hasOtherKeys = nameIn(old, process).isPresent() && hasOtherKeys(process, name);
+            var keyChange = changes.ofProcess(process);
             // A process that has erased its events since the fork may have repeated the step before.
             var first = events.get(0).revision();
             var missing = at(current, process, first).isEmpty() && StoreRetries.get(() -> current.head(process)) > first
@@ -122,7 +121,7 @@ public final class LostSteps {
                                         key,
                                         StoredCalls.resultOf(call).orElse(null),
                                         done.contains(key) ? Status.REPEATED : missing,
-                                        hasOtherKeys));
+                                        keyChange));
                 }
             steps.addAll(byKey.values());
         });
@@ -139,14 +138,8 @@ public final class LostSteps {
                 .collect(Collectors.toSet());
     }
 
-    /** A process that has begun in the earlier form gets a name when it is started again. */
-    private boolean hasOtherKeys(String process, ByteString name) {
-        return nameIn(current, process).map(now -> !now.equals(name)).orElse(name.isEmpty());
-    }
-
     private static Optional<ByteString> nameIn(EventStore store, String process) {
-        return at(store, process, 1)
-                .map(first -> StoredCalls.eventIn(first).getStarted().getRun().getDigest());
+        return at(store, process, 1).map(KeyChanges::nameOf);
     }
 
     private static List<ProcessCall> stepsIn(Logs.Entry event) {
@@ -191,11 +184,9 @@ public final class LostSteps {
         var lost = event(old, cause);
         if (lost.isPresent() && lost.get().has(ProcessEvent.getDefaultInstance()))
             return ofProcess(cause, results, ofAllEvents);
-        var again = event(current, cause).or(() -> at(current, entity, repetition.applyAsLong(cause)));
+        var again = changes.inCurrent(cause);
         var oldKey = lost.map(event -> EventKeys.external(consumer, event)).orElse("");
-        var hasOtherKey = lost.isPresent()
-                && again.map(event -> !EventKeys.external(consumer, event).equals(oldKey))
-                        .orElse(!EventKeys.isRepeatable(consumer, lost.get()));
+        var keyChange = changes.ofConsumer(cause);
         var done = resultsIn(again.map(event -> entries(log, event.shownRevision() + key.replaceAll("\\d", "")))
                 .orElse(List.of()));
         var steps = new ArrayList<Step>();
@@ -205,7 +196,7 @@ public final class LostSteps {
                 oldKey,
                 result.orElse(null),
                 done.getOrDefault(step, Optional.empty()).isPresent() ? Status.REPEATED : Status.LOST,
-                hasOtherKey)));
+                keyChange)));
         return steps;
     }
 
@@ -227,7 +218,7 @@ public final class LostSteps {
                     StoredCalls.keyOf(cause.entity(), name),
                     attempt.flatMap(StoredCalls::resultOf).orElse(null),
                     isRepeated ? Status.REPEATED : Status.LOST,
-                    hasOtherKeys(cause.entity(), ByteString.EMPTY)));
+                    changes.ofProcess(cause.entity())));
         });
         return steps;
     }
@@ -276,7 +267,7 @@ public final class LostSteps {
         return shared;
     }
 
-    private static Optional<Logs.Entry> event(EventStore store, Origin.Event event) {
+    static Optional<Logs.Entry> event(EventStore store, Origin.Event event) {
         return at(store, event.entity(), new ShownRevision(event.revision()).place())
                 .filter(found -> found.shownRevision() == event.revision());
     }

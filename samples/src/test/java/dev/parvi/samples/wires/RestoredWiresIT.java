@@ -7,38 +7,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.parvi.client.ParviClient;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.protobuf.ProcessInfo;
-import dev.parvi.runtime.command.Parvi;
 import dev.parvi.samples.bank.AccountClient;
 import dev.parvi.samples.bank.GetRequest;
 import dev.parvi.samples.bank.WithdrawRequest;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Takes processes through a restore as an operator does: start paused, repeat what was lost, resume, and list again. */
 @Timeout(TEST_SECONDS_MAX)
 final class RestoredWiresIT {
     private static final String REQUEST = "{\"from\":\"a\",\"to\":\"b\",\"amount\":\"1\"}";
-    private static final String PAUSED = "--set=parvi.node.consumers=off";
 
     private static volatile String chargeKey = "";
 
-    @TempDir
-    Path folder;
+    private final Stores stores;
+
+    RestoredWiresIT(@TempDir Path folder) {
+        stores = new Stores(folder, List.of(new Release()));
+    }
 
     /** The process {@code p} waits for {@code pc}, which waits for {@code pcc}, which sleeps. {@code poor} withdraws. Any other reads an account and charges. */
     private static final class Release extends WireProcess {
@@ -67,15 +64,15 @@ final class RestoredWiresIT {
 
     @Test
     void a_start_that_is_repeated_with_another_key_repeats_its_steps() throws IOException {
-        try (var old = start("old")) {
+        try (var old = stores.start("old")) {
             run(old, "kept", "k1");
             await(old, "kept", ProcessInfo::hasEndedAt);
-            parvi("backup", "--once", "--to=" + folder.resolve("backup"), store("old"));
+            stores.backUp();
             run(old, "w", "k2");
             await(old, "w", ProcessInfo::hasEndedAt);
         }
-        parvi("restore", "--from=" + folder.resolve("backup"), store("new"));
-        assertThat(lost())
+        stores.restore();
+        assertThat(stores.lost())
                 .containsSubsequence(
                         "lost ",
                         "wire/w ",
@@ -83,28 +80,30 @@ final class RestoredWiresIT {
                         "lost: step charge with the key " + chargeKey + " returned \"receipt\"")
                 .doesNotContain(".Record");
 
-        try (var restored = start("new")) {
+        try (var restored = stores.start("new")) {
             run(restored, "w", "other");
             await(restored, "w", ProcessInfo::hasEndedAt);
         }
-        assertThat(lost()).contains("repeated: step charge", "0 commands lost").doesNotContain("lost: ", "differs");
+        assertThat(stores.lost())
+                .contains("repeated: step charge", "0 commands lost")
+                .doesNotContain("lost: ", "differs");
     }
 
     @Test
     void a_repeated_process_that_ends_differently_is_listed() throws IOException {
-        try (var old = start("old")) {
+        try (var old = stores.start("old")) {
             run(old, "kept", "k1");
-            parvi("backup", "--once", "--to=" + folder.resolve("backup"), store("old"));
+            stores.backUp();
             TestNode.send("POST", old.url() + "/wire/poor/run", REQUEST);
             await(old, "poor", ProcessInfo::hasEndedAt);
         }
-        parvi("restore", "--from=" + folder.resolve("backup"), store("new"));
-        try (var restored = start("new")) {
+        stores.restore();
+        try (var restored = stores.start("new")) {
             TestNode.send("POST", restored.url() + "/account/a/deposit", "{\"amount\": 1}");
             run(restored, "poor", "k2");
             await(restored, "poor", ProcessInfo::hasEndedAt);
         }
-        assertThat(lost())
+        assertThat(stores.lost())
                 .contains("differs: wire/poor was REJECTED, and is now COMPLETED", "have now ended differently: 1.");
     }
 
@@ -112,7 +111,7 @@ final class RestoredWiresIT {
     void a_deadline_does_not_overtake_a_cancellation_that_was_sent_during_a_pause() throws Exception {
         var seconds = 4;
         while (!isCancelledInTime("" + seconds, seconds)) seconds *= 2;
-        try (var resumed = start("" + seconds)) {
+        try (var resumed = stores.start("" + seconds)) {
             assertThat(List.of("p", "pc", "pcc"))
                     .map(id -> await(resumed, id, ProcessInfo::hasEndedAt).getStatus())
                     .containsOnly(ProcessInfo.Status.CANCELLED);
@@ -121,7 +120,7 @@ final class RestoredWiresIT {
 
     /** Returns after the end of the sleep, and returns false if the machine was too slow to pause before it. */
     private boolean isCancelledInTime(String store, int seconds) throws Exception {
-        try (var running = start(store)) {
+        try (var running = stores.start(store)) {
             TestNode.send(
                     "POST",
                     running.url() + "/wire/p/run",
@@ -135,7 +134,7 @@ final class RestoredWiresIT {
                             .matches(".*(waitsUntil|endedAt)\":\".*"));
         }
         var stopped = Instant.now();
-        try (var paused = start(store, PAUSED)) {
+        try (var paused = stores.start(store, Stores.PAUSED)) {
             var sleeper = await(paused, "pcc", any -> true);
             var until = Instant.ofEpochSecond(sleeper.getWaitsUntil().getSeconds());
             if (!until.isAfter(stopped)) return false;
@@ -146,15 +145,6 @@ final class RestoredWiresIT {
                     0, Duration.between(Instant.now(), until.plusSeconds(1)).toMillis()));
             return true;
         }
-    }
-
-    private TestCluster start(String name, String... more) {
-        var arguments = Stream.concat(Stream.of(store(name)), Stream.of(more)).toList();
-        return TestCluster.startInOneJvm(folder.resolve(name), 1, arguments, List.of(new Release()));
-    }
-
-    private String store(String name) {
-        return "--store=sqlite:" + folder.resolve(name + ".db");
     }
 
     private static void run(TestCluster cluster, String id, String key) throws IOException {
@@ -172,19 +162,5 @@ final class RestoredWiresIT {
                     .send()
                     .value();
         }
-    }
-
-    private String lost() {
-        return parvi("lost", store("old").replace("--store", "--from"), store("new"));
-    }
-
-    private static String parvi(String... arguments) {
-        var out = new StringWriter();
-        var code = new CommandLine(Parvi.class)
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(out))
-                .execute(arguments);
-        assertThat(code).as(out::toString).isIn(0, 6);
-        return out.toString();
     }
 }

@@ -17,6 +17,7 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreSettings;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.StoredRole;
+import dev.parvi.protobuf.EventCause;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.PlannedStep;
@@ -224,6 +225,40 @@ class LostCommandIT {
         inNew("counter/b", command("first"));
         assertThat(lost()).isZero();
         assertThat(out).contains("lost: Add for counter/d");
+    }
+
+    @Test
+    void a_step_is_marked_by_what_has_named_its_event() {
+        both(A, commands("removed", 2));
+        both("counter/b", command("kept"));
+        for (var store : List.of(old, current)) purge(store, A);
+        inOld("counter/b", named(command("not repeated")), named(command("renamed")));
+        inNew("counter/b", command("renamed").setName(ByteString.copyFromUtf8("of another principal")));
+        var events = Map.of(
+                "timer", named(command("c/1@1/counter/a/t", "c/1/counter/a")),
+                "recurring", namedByKey(command("c/0@1/counter/b/t", "c/3/counter/b")),
+                "forced-kept", namedByKey(command("c/1/counter/b/1/counter/x", "c/1/counter/b")),
+                "forced-lost", namedByKey(command("c/2/counter/b/1/counter/x", "c/2/counter/b")),
+                "webhook", named(command("w", ".webhook/1")),
+                "unlisted", named(command("c/1/other/x/0/counter/x", "c/1/other/x")),
+                "deleted", named(deletion("d")));
+        events.forEach((id, event) -> {
+            inOld("counter/" + id, event);
+            inOld(".steps/c/counter/" + id, step("1", "charge"));
+        });
+        inNew("counter/deleted", deletion("another key"));
+
+        lost();
+        assertThat(out.lines().filter(line -> line.contains("step charge")))
+                .map(line -> line.replaceAll(".*/counter/| was begun|; its repetition", ""))
+                .containsExactlyInAnyOrder(
+                        "timer",
+                        "recurring",
+                        "forced-kept",
+                        "forced-lost has ANOTHER KEY",
+                        "webhook MAY HAVE another key",
+                        "unlisted MAY HAVE another key",
+                        "deleted has ANOTHER KEY");
     }
 
     @Test
@@ -445,6 +480,16 @@ class LostCommandIT {
                         .setMethod("Add")
                         .setRequestDigest(ByteString.copyFromUtf8("digest"))
                         .setOrigin(origin));
+    }
+
+    private static EventRecord.Builder named(EventRecord.Builder event) {
+        return event.setName(ByteString.copyFromUtf8(event.getOutcome().getIdempotencyKey()));
+    }
+
+    private static EventRecord.Builder namedByKey(EventRecord.Builder event) {
+        var cause = EventCause.newBuilder().setKey(event.getOutcome().getIdempotencyKey());
+        return event.setName(
+                OutcomeRecords.digest(cause.setMethod("Add").setNumber(1).build()));
     }
 
     private static EventRecord.Builder[] commands(String key, int count) {

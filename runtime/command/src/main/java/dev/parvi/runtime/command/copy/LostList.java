@@ -11,9 +11,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Gathers what {@code parvi lost} finds, and orders it for an operator: the commands from outside by their time, which is the order in which to
@@ -22,7 +24,7 @@ import java.util.Map;
 final class LostList implements LostCommands.Listener {
     private final LostReport report;
     private final List<Missing> commands = new ArrayList<>();
-    private final Map<Event, Missing> byEvent = new HashMap<>();
+    private final Set<Event> listed = new HashSet<>();
     private final Map<Event, List<Missing>> consequences = new LinkedHashMap<>();
     private final Map<Event, List<Step>> steps = new LinkedHashMap<>();
 
@@ -48,7 +50,7 @@ final class LostList implements LostCommands.Listener {
     @Override
     public synchronized void onCommand(Missing command) {
         commands.add(command);
-        Event.of(command).forEach(event -> byEvent.put(event, command));
+        listed.addAll(Event.of(command));
     }
 
     @Override
@@ -58,7 +60,7 @@ final class LostList implements LostCommands.Listener {
 
     /** Adds the steps, and prints all. Call it after the comparison. */
     void print(LostCommands.Pair stores, String prefix) {
-        var search = new LostSteps(stores, this::repetitionOf);
+        var search = new LostSteps(stores, commands);
         var causes = new LinkedHashMap<Event, Origin.Event>();
         commands.sort(Comparator.comparingLong((Missing each) -> each.last().getTimeMillis()));
         for (var command : inOrderOfEntities())
@@ -81,15 +83,10 @@ final class LostList implements LostCommands.Listener {
             printAfter(Event.of(command), stores.current());
         }
         causes.forEach((event, cause) -> {
-            if (byEvent.containsKey(event)) return;
+            if (listed.contains(event)) return;
             report.printCause(cause, search.isKept(cause));
             printAfter(List.of(event), stores.current());
         });
-    }
-
-    private long repetitionOf(Origin.Event cause) {
-        var command = byEvent.get(Event.of(cause));
-        return command == null ? 0 : command.repetitions().getOrDefault(cause.revision(), 0L);
     }
 
     /** Clocks differ, so the commands of an entity take the places that their times give them in the order of their revisions. */

@@ -1,6 +1,7 @@
 package dev.parvi.runtime.command.copy;
 
 import com.google.protobuf.Value;
+import dev.parvi.core.inspection.KeyChanges.Change;
 import dev.parvi.core.inspection.LostCommands.Missing;
 import dev.parvi.core.inspection.LostCommands.Status;
 import dev.parvi.core.inspection.LostSteps.Step;
@@ -47,6 +48,7 @@ final class LostReport {
     private final ProgressLine progress;
     private final Map<Status, Long> counts = new EnumMap<>(Status.class);
     private long otherKeys;
+    private long uncertainKeys;
     private long lostSteps;
     private long otherEnds;
     private boolean hasPrinted;
@@ -93,7 +95,8 @@ final class LostReport {
                 fields.writeStringField("step", step.name());
                 fields.writeStringField("consumer", step.cause().consumer());
                 fields.writeStringField("key", step.key());
-                fields.writeBooleanField("otherKey", step.hasOtherKey());
+                fields.writeBooleanField("otherKey", step.keyChange() == Change.CERTAIN);
+                if (step.keyChange() == Change.POSSIBLE) fields.writeBooleanField("maybeOtherKey", true);
                 fields.writeNumberField("depth", depth);
                 if (value != null) MessageJson.of(value).writeTo(fields, "result");
                 if (failure != null) fields.writeStringField("failure", failure);
@@ -106,7 +109,11 @@ final class LostReport {
                     depth,
                     step.status(),
                     "step " + step.name() + " with the key " + orDash(step.key()) + " " + end
-                            + (step.hasOtherKey() ? "; its repetition has ANOTHER KEY" : "")));
+                            + switch (step.keyChange()) {
+                                case NONE -> "";
+                                case POSSIBLE -> "; its repetition MAY HAVE another key";
+                                case CERTAIN -> "; its repetition has ANOTHER KEY";
+                            }));
         }
     }
 
@@ -176,6 +183,9 @@ final class LostReport {
         if (otherKeys > 0)
             warnings.add(
                     "Steps whose repetition has another key, so that other systems may act twice: " + otherKeys + ".");
+        if (uncertainKeys > 0)
+            warnings.add("Steps whose repetition may have another key: " + uncertainKeys
+                    + ". Check the keys, ids and requests that your code chooses for the commands above them.");
         if (lostSteps > 0)
             warnings.add("Steps that have not run again with their keys: " + lostSteps
                     + ". If they are still listed when the consumers have caught up, undo them in the other system.");
@@ -186,7 +196,8 @@ final class LostReport {
     }
 
     private synchronized void count(Step step) {
-        if (step.hasOtherKey()) otherKeys++;
+        if (step.keyChange() == Change.CERTAIN) otherKeys++;
+        if (step.keyChange() == Change.POSSIBLE) uncertainKeys++;
         if (step.status() != Status.REPEATED) lostSteps++;
     }
 
