@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
-import dev.parvi.core.outcomes.OutcomeLog;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventStore;
@@ -120,10 +119,8 @@ class RestoredRevisionsIT {
         assertThat(parvi("history", "counter/copies")).contains("key copying-consumer/" + SECOND + "/counter/a/0/");
         assertThat(parvi("history", "counter/later")).contains("key copying-consumer/" + (SECOND + 1) + "@");
         try (var store = open("data")) {
-            var intent = OutcomeLog.read(new StoreAdapter(store), "counter/later")
-                    .join()
-                    .last();
-            assertThat(intent.getEvents(0).getOutcome().getOrigin())
+            var stored = new StoreAdapter(store).read("counter/later", 1, 1, 1).join();
+            assertThat(stored.get(0).event().getOutcome().getOrigin())
                     .isEqualTo("copying-consumer/" + (SECOND + 1) + "/counter/a");
         }
     }
