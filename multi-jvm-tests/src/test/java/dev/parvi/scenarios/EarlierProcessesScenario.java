@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -125,6 +126,7 @@ class EarlierProcessesScenario {
         var rolledBack = killAndReplace(updated, OLD);
         updated = stopAndReplace(old.get(1));
         stopAndReplace(old.get(2));
+        requireNoJournal();
         var withOldNodes = trades.get() - CLIENTS;
         killAndReplace(rolledBack, NEW);
         killAndReplace(updated, NEW);
@@ -142,7 +144,7 @@ class EarlierProcessesScenario {
             if (n < withOldNodes || hasEarlierKeys("t" + n)) requireEarlierKeysAndNumbers("t" + n);
         }
         assertThat(hasEarlierKeys("t" + (trades.get() - 1))).isFalse();
-        assertThat(journaled()).as("a process has changed to the journal").contains("trade/t2");
+        assertThat(journaled(3)).as("a process has changed to the journal").contains("trade/t2");
         var shared = provider.attempts.keySet().stream()
                 .filter(this::hasRunOnBothReleases)
                 .count();
@@ -274,25 +276,35 @@ class EarlierProcessesScenario {
                 clients.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
                 return trades.get() >= wanted;
             });
-        } finally {
-            // This would also be the reason for the failure of a client.
-            if (cluster.hasOldNode())
-                assertThat(journaled()).as("journals while an old node runs").isEmpty();
+        } catch (RuntimeException failure) {
+            // A journal would be the reason for the failure.
+            if (cluster.hasOldNode()) requireNoJournal();
+            throw failure;
         }
     }
 
-    /** Returns the processes of the load that have an event in the new form. */
-    private Set<String> journaled() {
+    /** Events stay, so one search before the last old node ends covers the whole update. */
+    private void requireNoJournal() {
+        assertThat(journaled(trades.get()))
+                .as("journals while an old node runs")
+                .isEmpty();
+    }
+
+    /** Returns those processes of the first trades that have an event in the new form. The load adds trades meanwhile, so reads overlap. */
+    private Set<String> journaled(int count) {
         var found = new ConcurrentSkipListSet<String>();
+        var reads = new ArrayDeque<CompletableFuture<?>>();
         try (var store = site.open()) {
-            for (var n = trades.get() - 1; n >= 0; n--)
-                for (var process : List.of("trade/t" + n, "wire/t" + n, "wire/back-t" + n))
-                    LogPages.scan(new StoreAdapter(store), process, 1, Long.MAX_VALUE, entry -> {
-                                var event = StoredCalls.eventIn(entry);
-                                if (ProcessEvents.beginsTurn(event) || event.hasRecorded()) found.add(process);
-                                return true;
-                            })
-                            .join();
+            for (var n = count - 1; n >= 0; n--)
+                for (var process : List.of("trade/t" + n, "wire/t" + n, "wire/back-t" + n)) {
+                    if (reads.size() == CLIENTS) reads.remove().join();
+                    reads.add(LogPages.scan(new StoreAdapter(store), process, 1, Long.MAX_VALUE, entry -> {
+                        var event = StoredCalls.eventIn(entry);
+                        if (ProcessEvents.beginsTurn(event) || event.hasRecorded()) found.add(process);
+                        return true;
+                    }));
+                }
+            reads.forEach(CompletableFuture::join);
         }
         return found;
     }
