@@ -18,8 +18,8 @@ final class LoggedStatements {
     /** Such a statement reads the log whose number the previous one of its session has looked up. */
     private static final Pattern BY_NUMBER = Pattern.compile("^SELECT .* WHERE entity = \\$1 ");
 
-    /** The number of the feed's shared queries depends on time, and that of the others on the driver. */
-    private static final Pattern IGNORED = Pattern.compile("::text::bigint|^BEGIN|^COMMIT");
+    /** The number of the feed's shared queries depends on time, and that of the others on the driver. Appends have the same cast as the feed. */
+    private static final Pattern IGNORED = Pattern.compile("^(?!.*INSERT INTO event).*::text::bigint|^BEGIN|^COMMIT");
 
     private LoggedStatements() {}
 
