@@ -3,6 +3,7 @@ package dev.parvi.testkit.onejvm;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggerContextListener;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
@@ -23,13 +24,29 @@ final class NodeLogs extends TurboFilter implements AutoCloseable {
     /** Starts the filter. If the test does not log with logback, nodes log to the test's destination. */
     static NodeLogs open() {
         var logs = new NodeLogs();
-        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-            logs.setContext(context);
-            logs.start();
-            // The first filter that denies a line decides, and those of the test must not see the lines of nodes.
-            context.getTurboFilterList().add(0, logs);
+        // SLF4J holds this lock while it starts, and gives other threads a substitute for logback meanwhile.
+        synchronized (LoggerFactory.class) {
+            if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) logs.addTo(context);
         }
         return logs;
+    }
+
+    private void addTo(LoggerContext context) {
+        setContext(context);
+        start();
+        synchronized (context) {
+            // The first filter that denies a line decides, and those of the test must not see the lines of nodes.
+            context.getTurboFilterList().add(0, this);
+        }
+    }
+
+    /**
+     * Called when logback is reset, as by Spring Boot or a command of Parvi, just before it removes all filters. The listener is added only
+     * now, because Spring Boot first stops logback, which removes all listeners.
+     */
+    @Override
+    public void stop() {
+        if (getContext() instanceof LoggerContext context) context.addListener(new AddAgain());
     }
 
     /** Called before each line, and without a text by {@code isEnabled} checks. */
@@ -51,7 +68,31 @@ final class NodeLogs extends TurboFilter implements AutoCloseable {
 
     @Override
     public void close() {
-        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context)
+        if (!(getContext() instanceof LoggerContext context)) return;
+        synchronized (context) {
             context.getTurboFilterList().remove(this);
+        }
+    }
+
+    /** Adds the filter again at the end of one reset. */
+    private final class AddAgain implements LoggerContextListener {
+        @Override
+        public void onReset(LoggerContext context) {
+            addTo(context);
+        }
+
+        @Override
+        public boolean isResetResistant() {
+            return false;
+        }
+
+        @Override
+        public void onStart(LoggerContext context) {}
+
+        @Override
+        public void onStop(LoggerContext context) {}
+
+        @Override
+        public void onLevelChange(Logger logger, Level level) {}
     }
 }

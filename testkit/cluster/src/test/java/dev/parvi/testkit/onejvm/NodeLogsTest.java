@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.DuplicateMessageFilter;
+import ch.qos.logback.classic.util.ContextInitializer;
+import ch.qos.logback.core.joran.spi.JoranException;
+import dev.parvi.runtime.command.options.LogSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+@Isolated("It resets the logging of the JVM.")
 final class NodeLogsTest {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLogsTest.class);
     private static final Logger PEKKO = LoggerFactory.getLogger("org.apache.pekko.cluster.Cluster");
@@ -64,6 +70,42 @@ final class NodeLogsTest {
             filters.remove(firstOnly);
         }
         assertThat(Files.readString(folder.resolve("B"))).contains("the same warning");
+    }
+
+    @Test
+    void a_node_keeps_its_log_when_a_command_configures_logging() throws IOException {
+        try (var logs = NodeLogs.open()) {
+            assertThat(logs).isNotNull();
+            LogSetup.installForAnswers();
+            run("A", () -> LOG.info("after the first command"));
+            LogSetup.installForAnswers();
+            run("A", () -> LOG.info("after the second command"));
+        }
+        assertThat(Files.readAllLines(folder.resolve("A")))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("after the first command"),
+                        line -> assertThat(line).contains("after the second command"));
+    }
+
+    @Test
+    void a_node_keeps_its_log_when_logback_is_restarted_as_by_spring_boot() throws IOException {
+        var context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        try (var logs = NodeLogs.open()) {
+            assertThat(logs).isNotNull();
+            context.stop();
+            context.reset();
+            context.start();
+            run("A", () -> LOG.info("after the restart"));
+        }
+        assertThat(Files.readString(folder.resolve("A"))).contains("after the restart");
+        assertThat(context.getTurboFilterList()).noneMatch(NodeLogs.class::isInstance);
+    }
+
+    @AfterEach
+    void restoreLogging() throws JoranException {
+        var context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        new ContextInitializer(context).autoConfig();
     }
 
     private void log(String node) throws IOException {

@@ -57,7 +57,10 @@ public final class LogSetup {
     private static void install(Layout<ILoggingEvent> layout) {
         if (System.getProperty("logback.configurationFile") != null) return;
         if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) return;
-        context.reset();
+        // A reset is not thread-safe, and tests run several commands and nodes in one JVM.
+        synchronized (context) {
+            context.reset();
+        }
         var needless = new NeedlessLines();
         needless.start();
         context.addTurboFilter(needless);
