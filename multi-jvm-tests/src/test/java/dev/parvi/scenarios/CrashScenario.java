@@ -110,7 +110,9 @@ class CrashScenario {
             var config = ConfigFactory.parseString("parvi.persistence.store = \"" + url + "\"")
                     .withFallback(ConfigFactory.load());
             EventStore.migrate(config);
-            for (var n = 0; n < 3; n++) nodes.add(QuietNodes.start(data, "--store", url));
+            var arguments = new ArrayList<>(PATIENT);
+            arguments.add("--store=" + url);
+            for (var n = 0; n < 3; n++) nodes.add(QuietNodes.start(data, arguments.toArray(String[]::new)));
             nodes.forEach(TestNode::awaitReady);
             try (var feed = FeedFollower.start(EventStore.open(config))) {
                 var driver = Driver.start(nodes, CLIENTS, ENTITIES, history);
