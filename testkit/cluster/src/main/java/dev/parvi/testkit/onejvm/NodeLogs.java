@@ -35,7 +35,7 @@ final class NodeLogs extends TurboFilter implements AutoCloseable {
         setContext(context);
         start();
         synchronized (context) {
-            // The first filter that denies a line decides, and those of the test must not see the lines of nodes.
+            // This filter comes first, because a filter of the test could otherwise drop the lines of nodes.
             context.getTurboFilterList().add(0, this);
         }
     }
