@@ -18,6 +18,8 @@ import dev.parvi.persistence.cassandra.connection.CassandraUrl;
 import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
+import dev.parvi.persistence.cassandra.connection.StoreHost;
+import dev.parvi.persistence.cassandra.connection.StoreThreads;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.epochs.FeedCql;
 import dev.parvi.persistence.cassandra.feed.EntityFeedReader;
@@ -44,22 +46,17 @@ import dev.parvi.persistence.cassandra.schema.RingRisks;
 import dev.parvi.persistence.cassandra.timers.TimerCql;
 import dev.parvi.persistence.cassandra.timers.Timers;
 import dev.parvi.protobuf.Risk;
-import dev.parvi.tasks.Daemons;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** The event store in Cassandra. It connects the topics that the package description lists. */
 final class CassandraStore implements EventStore {
-    private static final long TIMEOUT_SECONDS = 30;
+    private static final Duration CLOSING_MAX = Duration.ofSeconds(30);
 
     private final RingRisks risks;
     private final Requests requests;
@@ -69,34 +66,34 @@ final class CassandraStore implements EventStore {
     private final Snapshots snapshots;
     private final Deletions deletions;
     private final ConditionalWrites conditionalWrites;
-    private final ScheduledExecutorService timer;
+    private final StoreHost host;
     private final Feed feed;
     private final Timers timers;
     private final Lists lists;
     private final AppendQueue writes;
     private final WritePermit permit = new WritePermit();
     private final StoreCounters counters = new StoreCounters();
-    private final ExecutorService readers;
 
-    private CassandraStore(
+    /** Prepares the statements for a keyspace that has the current tables. */
+    CassandraStore(
             String keyspace,
             CqlSession session,
-            Cql cql,
-            FeedCql feedCql,
-            TimerCql timerCql,
-            ListCql listCql,
             PersistenceSettings common,
             CassandraSettings settings,
-            Clocks clocks) {
+            StoreHost host) {
+        var cql = new Cql(session, keyspace, settings.scope());
+        var feedCql = new FeedCql(session, keyspace, settings.scope());
+        var timerCql = new TimerCql(session, keyspace, settings.scope());
+        var listCql = new ListCql(session, keyspace, settings.scope());
         var name = "Cassandra, keyspace " + keyspace;
         this.risks = new RingRisks(session, keyspace, settings.scope());
-        this.readers = Executors.newFixedThreadPool(settings.readers(), Daemons.numbered("parvi-store-reader"));
-        this.timer = Executors.newSingleThreadScheduledExecutor(Daemons.named("parvi-store-timer"));
-        this.requests = new Requests(session, settings);
+        this.host = host;
+        var readers = host.readers();
+        this.requests = new Requests(session, settings, host);
         this.partitions = new Partitions(requests, cql, settings.liveEntitiesMax());
-        var fences = new Fences(requests, cql, clocks, timer, settings.liveEntitiesMax());
+        var fences = new Fences(requests, cql, settings.liveEntitiesMax());
         this.snapshots = new Snapshots(name, requests, cql, partitions, common.verifySnapshots(), readers);
-        var epochs = new Epochs(requests, feedCql, clocks, timer);
+        var epochs = new Epochs(requests, feedCql);
         var announcements = new Announcements(requests, feedCql, epochs, settings);
         this.conditionalWrites = new ConditionalWrites(requests, cql, partitions, fences, announcements, permit);
         this.histories = new Histories(name, requests, cql, partitions, conditionalWrites, readers);
@@ -114,11 +111,11 @@ final class CassandraStore implements EventStore {
                 conditionalWrites,
                 histories,
                 settings,
-                clocks,
+                host.clocks(),
                 schema::allowWideIndexes,
                 permit);
         this.writes = new AppendQueue(lists::execute, common, settings, counters);
-        this.timers = new Timers(requests, timerCql, writes::append, clocks.nanos(), permit, timer);
+        this.timers = new Timers(requests, timerCql, writes::append, permit);
     }
 
     static CassandraStore open(PersistenceSettings common, CassandraSettings settings) {
@@ -147,13 +144,9 @@ final class CassandraStore implements EventStore {
             schema.warnOfSlowLists();
             ring.requireSameVotingReplicas();
             ring.warnOfRisks();
-            var cql = new Cql(session, keyspace, settings.scope());
-            var feedCql = new FeedCql(session, keyspace, settings.scope());
-            var timerCql = new TimerCql(session, keyspace, settings.scope());
-            var listCql = new ListCql(session, keyspace, settings.scope());
-            var store =
-                    new CassandraStore(keyspace, session, cql, feedCql, timerCql, listCql, common, settings, clocks);
-            new PartitionSizes(session, keyspace).watch(store.timer);
+            var threads = new StoreThreads(clocks, settings.readers());
+            var store = new CassandraStore(keyspace, session, common, settings, threads);
+            new PartitionSizes(session, keyspace).watch(threads.timer());
             return store;
         } catch (DriverException failure) {
             session.close();
@@ -324,11 +317,8 @@ final class CassandraStore implements EventStore {
 
     @Override
     public void close() {
-        writes.close(TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
-        // Callers wait for the tasks that are left.
-        timer.shutdown();
-        requests.close();
-        readers.shutdown();
+        host.await(writes.close(), CLOSING_MAX);
+        host.close(requests::close);
     }
 
     /** Converts failures of the driver to those of the contract. */

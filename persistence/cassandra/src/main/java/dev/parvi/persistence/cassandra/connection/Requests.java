@@ -27,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,12 +44,18 @@ public final class Requests implements AutoCloseable {
     private static final int PARALLEL_MAX = 64;
 
     private final CqlSession session;
+    private final StoreHost host;
     private final Breaker breaker;
     private volatile boolean isClosed;
 
-    public Requests(CqlSession session, CassandraSettings settings) {
+    public Requests(CqlSession session, CassandraSettings settings, StoreHost host) {
         this.session = session;
+        this.host = host;
         this.breaker = new Breaker(settings.breakerFailures(), settings.breakerPause());
+    }
+
+    public StoreHost host() {
+        return host;
     }
 
     /**
@@ -85,7 +90,7 @@ public final class Requests implements AutoCloseable {
     /** Fails with {@link NotServing}, and sends nothing, while the cluster does not respond. */
     public CompletableFuture<AsyncResultSet> send(Statement<?> statement) {
         if (isClosed) return CompletableFuture.failedFuture(new NotServing("the store is closed"));
-        if (!breaker.permits(System.nanoTime()))
+        if (!breaker.permits(host.nanos()))
             return CompletableFuture.failedFuture(new NotServing("Cassandra does not answer"));
         return note(() -> session.executeAsync(statement));
     }
@@ -158,19 +163,13 @@ public final class Requests implements AutoCloseable {
         return rows.wasApplied();
     }
 
-    /** Completes after a pause, without blocking a thread. */
-    public static CompletableFuture<Void> after(long millis) {
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run));
-    }
-
     private void note(@Nullable Throwable failure) {
         // Replicas report a failed read at once, for example if they would have to skip too many deleted rows.
         var isAnswer = failure == null
                 || RequestFailure.isAnswer(Failures.cause(failure))
                 || Failures.cause(failure) instanceof ReadFailureException;
         if (isAnswer) breaker.onAnswer();
-        else breaker.onNoResponse(System.nanoTime());
+        else breaker.onNoResponse(host.nanos());
     }
 
     /**

@@ -5,11 +5,8 @@ import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.connection.Requests.SingleFlight;
-import dev.parvi.tasks.BackgroundTask;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,16 +34,12 @@ public final class Epochs {
     private long since;
     private long sinceNanos;
 
-    /**
-     * @param timer starts the reads
-     */
-    public Epochs(Requests requests, FeedCql cql, Clocks clocks, ScheduledExecutorService timer) {
+    public Epochs(Requests requests, FeedCql cql) {
         this.requests = requests;
         this.cql = cql;
-        this.clocks = clocks;
-        this.reads = new SingleFlight<>(this::readNow, timer);
-        var task = BackgroundTask.regular("store-epochs").until(timer::isShutdown);
-        timer.scheduleWithFixedDelay(() -> task.watch(this::read), 0, REFRESH.toMillis(), TimeUnit.MILLISECONDS);
+        this.clocks = requests.host().clocks();
+        this.reads = new SingleFlight<>(this::readNow, requests.host().timer());
+        requests.host().every("store-epochs", REFRESH, this::read);
     }
 
     /** Returns the result of a read that begins after this call. */

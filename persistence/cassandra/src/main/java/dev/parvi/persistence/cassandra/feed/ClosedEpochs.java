@@ -2,7 +2,6 @@ package dev.parvi.persistence.cassandra.feed;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.parvi.entity.util.BoundedMaps;
-import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
@@ -74,7 +73,7 @@ final class ClosedEpochs {
 
     private synchronized <K, T> CompletableFuture<T> shared(
             Map<K, Read<T>> reads, K key, Supplier<CompletableFuture<T>> read) {
-        var now = Clocks.SYSTEM.now();
+        var now = requests.host().clocks().now();
         var known = reads.get(key);
         if (known == null || !known.begun.isWithin(SHARED_FOR, now) || known.result.isCompletedExceptionally()) {
             known = new Read<>(now, read.get().thenApply(this::onRead));

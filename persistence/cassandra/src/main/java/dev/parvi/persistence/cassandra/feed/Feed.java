@@ -103,7 +103,7 @@ public final class Feed {
         return isWaiting.thenCompose(found -> {
             if (found)
                 return epochs.move(seen, settings.feedEpochsKept())
-                        .thenCompose(moved -> Requests.after(PAUSE_MILLIS))
+                        .thenCompose(moved -> requests.host().after(PAUSE_MILLIS))
                         .thenCompose(paused -> epochs.read())
                         .thenCompose(later -> awaitClosed(later, first));
             delay.onClosed(first, seen);

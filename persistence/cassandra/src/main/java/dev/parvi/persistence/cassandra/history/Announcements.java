@@ -54,7 +54,8 @@ public final class Announcements {
      * @param epoch the epoch in which they were announced, 0 if it is unknown
      */
     CompletableFuture<Void> confirm(String entity, long revision, long bucket, long epoch) {
-        return confirm(new Stored(entity, revision, bucket), epoch, System.nanoTime());
+        return confirm(
+                new Stored(entity, revision, bucket), epoch, requests.host().nanos());
     }
 
     private CompletableFuture<Void> confirm(Stored stored, long epoch, long since) {
@@ -64,10 +65,11 @@ public final class Announcements {
                         : mark(seen, stored.entity, stored.revision, stored.bucket))
                 .handle((next, failure) -> {
                     if (failure == null && next == 0) return CompletableFuture.<Void>completedFuture(null);
-                    if (System.nanoTime() - since > settings.resolveTimeout().toNanos())
+                    if (requests.host().nanos() - since
+                            > settings.resolveTimeout().toNanos())
                         return CompletableFuture.<Void>failedFuture(unconfirmed(stored, failure));
                     if (failure == null) return confirm(stored, next, since);
-                    return Requests.after(PAUSE_MILLIS).thenCompose(paused -> confirm(stored, epoch, since));
+                    return requests.host().after(PAUSE_MILLIS).thenCompose(paused -> confirm(stored, epoch, since));
                 })
                 .thenCompose(next -> next);
     }

@@ -15,8 +15,6 @@ import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /** A bounded queue of writes. It combines waiting appends of one entity, and completes each caller's future with its own result. */
@@ -30,8 +28,7 @@ public final class AppendQueue {
     private final StoreCounters counters;
     private final AppendLimits limits;
     private final PerEntityQueue<Write<?>> lanes;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition empty = lock.newCondition();
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private int unanswered;
     private long unansweredBytes;
     private boolean closed;
@@ -64,27 +61,15 @@ public final class AppendQueue {
         return accept(entity, CHANGE_BYTES, new Change<>(change));
     }
 
-    public int unanswered() {
-        lock.lock();
-        try {
-            return unanswered;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized int unanswered() {
+        return unanswered;
     }
 
-    /** Refuses new writes, and waits up to this time for accepted ones. */
-    public void close(long timeoutNanos) {
-        lock.lock();
-        try {
-            closed = true;
-            var left = timeoutNanos;
-            while (unanswered > 0 && left > 0) left = empty.awaitNanos(left);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } finally {
-            lock.unlock();
-        }
+    /** Refuses new writes. Completes when the accepted ones have ended. */
+    public synchronized CompletableFuture<Void> close() {
+        closed = true;
+        if (unanswered == 0) drained.complete(null);
+        return drained;
     }
 
     /** Passes unexpected failures to the waiting callers. An exception would block the entity's queue permanently. */
@@ -112,29 +97,19 @@ public final class AppendQueue {
     }
 
     /** Reserves room for a write. Returns an empty string, or the reason why there is no room. */
-    private String enter(long bytes) {
-        lock.lock();
-        try {
-            if (closed) return "the store is closed";
-            if (unanswered >= common.queueMax()) return "the store's queue is full: " + unanswered + " writes wait";
-            if (unansweredBytes + bytes > common.queueBytesMax())
-                return "the store's queue is full: " + unansweredBytes + " bytes wait, " + bytes + " more arrived";
-            unanswered++;
-            unansweredBytes += bytes;
-            return "";
-        } finally {
-            lock.unlock();
-        }
+    private synchronized String enter(long bytes) {
+        if (closed) return "the store is closed";
+        if (unanswered >= common.queueMax()) return "the store's queue is full: " + unanswered + " writes wait";
+        if (unansweredBytes + bytes > common.queueBytesMax())
+            return "the store's queue is full: " + unansweredBytes + " bytes wait, " + bytes + " more arrived";
+        unanswered++;
+        unansweredBytes += bytes;
+        return "";
     }
 
-    private void leave(long bytes) {
-        lock.lock();
-        try {
-            unansweredBytes -= bytes;
-            if (--unanswered == 0) empty.signalAll();
-        } finally {
-            lock.unlock();
-        }
+    private synchronized void leave(long bytes) {
+        unansweredBytes -= bytes;
+        if (--unanswered == 0 && closed) drained.complete(null);
     }
 
     /** Executes appends, of which one entity has only one at a time. */

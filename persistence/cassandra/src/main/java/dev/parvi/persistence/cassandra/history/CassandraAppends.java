@@ -13,7 +13,6 @@ import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Executes one append and determines its outcome. If this store owns the entity, it inserts the events plainly and then checks for fences.
@@ -77,7 +76,7 @@ public final class CassandraAppends {
                     var cause = Failures.cause(failure);
                     if (cause instanceof Uncertain) {
                         onDoubt.run();
-                        return resolve(append, cause, System.nanoTime(), 0);
+                        return resolve(append, cause, requests.host().nanos(), 0);
                     }
                     return CompletableFuture.<AppendResult>failedFuture(RequestFailure.toContract(cause));
                 })
@@ -126,7 +125,7 @@ public final class CassandraAppends {
      * attempt.
      */
     private CompletableFuture<AppendResult> resolve(Append append, Throwable last, long since, int tries) {
-        if (System.nanoTime() - since > settings.resolveTimeout().toNanos())
+        if (requests.host().nanos() - since > settings.resolveTimeout().toNanos())
             return CompletableFuture.failedFuture(new OutcomeUnknown(
                     "Cassandra did not confirm whether " + append.entity() + " is at revision " + append.lastRevision(),
                     unwrap(last)));
@@ -253,10 +252,10 @@ public final class CassandraAppends {
         });
     }
 
-    private static CompletableFuture<Void> later(int tries) {
+    private CompletableFuture<Void> later(int tries) {
         var most = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(tries, 10));
-        var pause = ThreadLocalRandom.current().nextLong(most / 2, most);
-        return Requests.after(pause);
+        var pause = requests.host().random().nextLong(most / 2, most);
+        return requests.host().after(pause);
     }
 
     /** A write that was sent and got no response. */

@@ -126,7 +126,7 @@ public final class ConditionalWrites {
             if (row.getLong("taken") < term.number()) return CompletableFuture.completedFuture(true);
             return hasWaited
                     ? settle(entity, bucket, term).thenApply(settled -> false)
-                    : Requests.after(PAUSE_MILLIS).thenCompose(paused -> keeps(entity, bucket, term, true));
+                    : requests.host().after(PAUSE_MILLIS).thenCompose(paused -> keeps(entity, bucket, term, true));
         });
     }
 

@@ -6,7 +6,6 @@ import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.connection.Requests.SingleFlight;
-import dev.parvi.tasks.BackgroundTask;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,8 +16,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,11 +45,11 @@ public final class Fences {
     /** If another store takes over more entities between two checks, the owner gives up all its entities. */
     private static final int NAMES_MAX = 512;
 
-    private final UUID self = UUID.randomUUID();
+    private final UUID self;
     private final Requests requests;
     private final Cql cql;
     private final Clocks clocks;
-    private final ScheduledExecutorService timer;
+    private final Executor timer;
     private final SingleFlight<Void> check;
     private final Map<UUID, Fence> raised = new ConcurrentHashMap<>();
     private final Map<UUID, Long> found = new HashMap<>();
@@ -62,24 +60,18 @@ public final class Fences {
 
     private record Check(Moment asked, CompletableFuture<Void> done) {}
 
-    /**
-     * @param timer starts the periodic checks
-     * @param entitiesMax of each type
-     */
-    public Fences(Requests requests, Cql cql, Clocks clocks, ScheduledExecutorService timer, int entitiesMax) {
+    /** @param entitiesMax of each type */
+    public Fences(Requests requests, Cql cql, int entitiesMax) {
+        var host = requests.host();
+        this.self = host.newId();
         this.holds = new RecentEntities<>(entitiesMax);
         this.requests = requests;
         this.cql = cql;
-        this.clocks = clocks;
-        this.timer = timer;
+        this.clocks = host.clocks();
+        this.timer = host.timer();
         this.check = new SingleFlight<>(this::findFences, timer);
         this.lastCheck = clocks.now();
-        var task = BackgroundTask.regular("store-fences").until(timer::isShutdown);
-        timer.scheduleWithFixedDelay(
-                () -> task.watch(this::check),
-                CHECK_INTERVAL.toMillis(),
-                CHECK_INTERVAL.toMillis(),
-                TimeUnit.MILLISECONDS);
+        host.every("store-fences", CHECK_INTERVAL, this::check);
     }
 
     /** Returns the id of this store. A store that is reopened gets a new id. */

@@ -1,14 +1,14 @@
 package dev.parvi.persistence.cassandra.timers;
 
 import dev.parvi.core.timers.Schedule.Timer;
+import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.cassandra.connection.StoreHost;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.TaskFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Searches the times before a {@linkplain OpenTimes limit} for the first timer. Cassandra has to skip all deleted rows of a request within its
@@ -19,15 +19,14 @@ final class TimerSweep {
     private static final long IN_PARTS_MILLIS = Duration.ofHours(2).toMillis();
 
     private static final long PART_MILLIS = Duration.ofMinutes(5).toMillis();
-    private static final long PAUSE_SECONDS = 2;
+    private static final long PAUSE_MILLIS = 2_000;
 
-    private final ScheduledExecutorService timer;
+    private final StoreHost host;
     private final BackgroundTask task;
 
-    /** @param timer searches end when it is shut down */
-    TimerSweep(ScheduledExecutorService timer) {
-        this.timer = timer;
-        this.task = BackgroundTask.occasional("store-timer-sweep").until(timer::isShutdown);
+    TimerSweep(StoreHost host) {
+        this.host = host;
+        this.task = BackgroundTask.occasional("store-timer-sweep").until(host::isClosed);
     }
 
     /** Returns the first timer before this time, if there is one. Fails only if the store is closed. */
@@ -52,9 +51,9 @@ final class TimerSweep {
     }
 
     private CompletableFuture<Void> pause() {
-        var over = new CompletableFuture<Void>();
-        var unused = timer.schedule(() -> over.complete(null), PAUSE_SECONDS, TimeUnit.SECONDS);
-        return over;
+        return host.isClosed()
+                ? CompletableFuture.failedFuture(new NotServing("the store is closed"))
+                : host.after(PAUSE_MILLIS);
     }
 
     /** Reads the timers of one owner. */

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -51,15 +50,13 @@ public final class Timers implements TimerStore {
             Requests requests,
             TimerCql cql,
             Function<Append, CompletableFuture<AppendResult>> append,
-            LongSupplier nanos,
-            WritePermit permit,
-            ScheduledExecutorService timer) {
-        this.sweep = new TimerSweep(timer);
+            WritePermit permit) {
+        this.sweep = new TimerSweep(requests.host());
         this.permit = permit;
         this.requests = requests;
         this.cql = cql;
         this.append = append;
-        this.nanos = nanos;
+        this.nanos = requests.host().clocks().nanos();
     }
 
     @Override
@@ -215,7 +212,9 @@ public final class Timers implements TimerStore {
     @Override
     public CompletableFuture<List<Timer>> peek(String owner, @Nullable Timer after, int max) {
         var from = after == null
-                ? storedLimit(owner).thenApply(limit -> Place.before(Math.min(limit, System.currentTimeMillis())))
+                ? storedLimit(owner)
+                        .thenApply(limit -> Place.before(
+                                Math.min(limit, requests.host().clocks().now().millis())))
                 : CompletableFuture.completedFuture(behind(after));
         return from.thenCompose(place -> due(owner, place, Long.MAX_VALUE, max, Purpose.CHECKING));
     }
