@@ -173,6 +173,7 @@
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-sharding</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-http-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-deploy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-samples</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.parvi</groupId><artifactId>parvi-distribution</artifactId><version>${project.version}</version><type>pom</type></dependency>

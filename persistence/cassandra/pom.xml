@@ -39,6 +39,8 @@
       <dependencies>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-persistence</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>dev.parvi</groupId><artifactId>parvi-testkit-servers</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>

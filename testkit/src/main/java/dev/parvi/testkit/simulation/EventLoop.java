@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Runs tasks in virtual time, until a check fails. Times are milliseconds since the start. */
-final class EventLoop {
+public final class EventLoop {
     /** The time on a correct clock at the start: 2030-01-01. */
     static final long START_MILLIS = 1_893_456_000_000L;
 
@@ -28,38 +28,38 @@ final class EventLoop {
     private @Nullable AssertionError violation;
 
     /** @param trace receives a line for everything that happens */
-    EventLoop(long seed, @Nullable List<String> trace) {
+    public EventLoop(long seed, @Nullable List<String> trace) {
         this.random = new SplittableRandom(seed);
         this.trace = trace;
     }
 
-    long now() {
+    public long now() {
         return now;
     }
 
-    long millis() {
+    public long millis() {
         return START_MILLIS + now;
     }
 
-    void after(long delay, Runnable task) {
+    public void after(long delay, Runnable task) {
         tasks.add(new Task(now + Math.max(0, delay), added++, task));
     }
 
     /** Returns the first violation, or null if there is none. */
     @Nullable
-    AssertionError run() {
+    public AssertionError run() {
         runUntil(() -> false);
         return violation;
     }
 
     /** Runs the other tasks while the current one blocks. Throws if the run ends meanwhile. */
-    <T> CompletableFuture<T> await(CompletableFuture<T> work) {
+    public <T> CompletableFuture<T> await(CompletableFuture<T> work) {
         runUntil(work::isDone);
         if (isOver) throw new Network.Fault("the run has ended");
         return work;
     }
 
-    void sleep(long millis) {
+    public void sleep(long millis) {
         var passed = new CompletableFuture<Void>();
         after(millis, () -> passed.complete(null));
         var unused = await(passed);
@@ -86,17 +86,17 @@ final class EventLoop {
             throw new AssertionError("the run does not come to rest within " + STEPS_MAX + " steps");
     }
 
-    void end() {
+    public void end() {
         isOver = true;
     }
 
     /** Ends the run. Does not throw, because futures and workers would catch it. */
-    void fail(String sentence) {
+    public void fail(String sentence) {
         if (violation == null) violation = new AssertionError(sentence);
         end();
     }
 
-    void trace(Supplier<String> line) {
+    public void trace(Supplier<String> line) {
         // Copies have random names.
         if (trace != null)
             trace.add(String.format(
@@ -106,24 +106,24 @@ final class EventLoop {
                     COPY.matcher(line.get()).replaceAll("$1")));
     }
 
-    SplittableRandom random() {
+    public SplittableRandom random() {
         return random;
     }
 
     /** Returns a number from 0 to {@code bound - 1}. */
-    int below(int bound) {
+    public int below(int bound) {
         return random.nextInt(bound);
     }
 
-    boolean chance(int percent) {
+    public boolean chance(int percent) {
         return percent > 0 && below(100) < percent;
     }
 
-    int oneOf(int... values) {
+    public int oneOf(int... values) {
         return values[below(values.length)];
     }
 
-    <T> T oneOf(List<T> values) {
+    public <T> T oneOf(List<T> values) {
         return values.get(below(values.size()));
     }
 

@@ -5,11 +5,18 @@ import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import dev.parvi.persistence.cassandra.connection.Clocks;
+import dev.parvi.persistence.cassandra.connection.StoreHost;
 import java.util.function.UnaryOperator;
 
 /** Opens stores with faults or wrong clocks for the tests of other packages, which cannot see {@link CassandraStore}. */
 public final class InterceptedStore {
     private InterceptedStore() {}
+
+    /** Opens a store without the checks of the schema and the servers. */
+    public static EventStore on(
+            CqlSession session, PersistenceSettings common, CassandraSettings settings, StoreHost host) {
+        return new CassandraStore("parvi", session, common, settings, host);
+    }
 
     public static EventStore open(
             PersistenceSettings common, CassandraSettings settings, UnaryOperator<CqlSession> faults) {

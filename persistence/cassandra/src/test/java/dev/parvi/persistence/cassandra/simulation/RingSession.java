@@ -1,0 +1,168 @@
+package dev.parvi.persistence.cassandra.simulation;
+
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.DriverTimeoutException;
+import com.datastax.oss.driver.api.core.NoNodeAvailableException;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.ColumnDefinitions;
+import com.datastax.oss.driver.api.core.cql.ExecutionInfo;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.internal.core.cql.DefaultColumnDefinitions;
+import dev.parvi.testkit.simulation.EventLoop;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.ListIterator;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** The driver of one process. A request that has timed out may have been executed, may be executed later, or never. */
+final class RingSession {
+    private static final ColumnDefinitions APPLIED =
+            DefaultColumnDefinitions.valueOf(List.of(StatementKind.definition("[applied]", Table.type("boolean"))));
+    private static final DriverException TIMEOUT = new DriverTimeoutException("the simulated ring did not answer");
+    private static final DriverException UNAVAILABLE = new NoNodeAvailableException();
+
+    private final SimulatedRing ring;
+    private final RingFaults faults;
+    private final EventLoop loop;
+    private final RingClient client;
+    private final Duration timeout;
+    private long timestamp;
+
+    RingSession(SimulatedRing ring, RingClient client, Duration timeout) {
+        this.ring = ring;
+        this.faults = ring.faults();
+        this.loop = ring.loop();
+        this.client = client;
+        this.timeout = timeout;
+    }
+
+    CqlSession asDriver() {
+        return (CqlSession) Proxy.newProxyInstance(
+                CqlSession.class.getClassLoader(),
+                new Class<?>[] {CqlSession.class},
+                (self, method, arguments) -> switch (method.getName()) {
+                    case "prepare" -> StatementKind.of((String) arguments[0]).prepared;
+                    case "executeAsync" -> execute((Statement<?>) arguments[0]);
+                    case "close" -> null;
+                    default -> throw new UnsupportedOperationException("the simulated ring has no " + method.getName());
+                });
+    }
+
+    private CompletableFuture<AsyncResultSet> execute(Statement<?> statement) {
+        var level = statement.getConsistencyLevel();
+        if (level != ConsistencyLevel.LOCAL_QUORUM && level != ConsistencyLevel.LOCAL_SERIAL)
+            loop.fail("the simulated ring has no consistency level " + level);
+        var batch = RingRequest.allOf(statement);
+        return batch.get(0).kind().verb.equals("SELECT")
+                ? read(new RingRead(batch.get(0)))
+                : write(batch, Boolean.TRUE.equals(statement.isIdempotent()));
+    }
+
+    private CompletableFuture<AsyncResultSet> read(RingRead read) {
+        return send(
+                faults.delay(),
+                answer -> ring.read(
+                        read,
+                        () -> answer.accept(new Result(
+                                read.request().kind().prepared.getResultSetDefinitions(),
+                                read.rows(),
+                                true,
+                                read.next()))));
+    }
+
+    private CompletableFuture<AsyncResultSet> write(List<RingRequest> batch, boolean isIdempotent) {
+        timestamp = Math.max(timestamp + 1, client.millis() * 1_000);
+        var time = timestamp;
+        var last = batch.get(batch.size() - 1).kind();
+        var stalls = last.verb.equals("INSERT") && last.table.name().equals("event") && faults.hitsAppend();
+        if (stalls) client.onStalled();
+        // A speculative execution can arrive long after the one that is answered.
+        if (isIdempotent && faults.loses()) loop.after(faults.longDelay(), () -> ring.write(batch, time, unused -> {}));
+        return send(stalls ? faults.stall() : faults.delay(), answer -> {
+            loop.trace(() -> "  from " + client + ": " + batch.get(0));
+            ring.write(
+                    batch,
+                    time,
+                    isApplied -> answer.accept(new Result(APPLIED, List.of(), isApplied, Optional.empty())));
+        });
+    }
+
+    private CompletableFuture<AsyncResultSet> send(long delay, Consumer<Consumer<AsyncResultSet>> execution) {
+        var answer = new CompletableFuture<AsyncResultSet>();
+        if (ring.quorum().isEmpty() && loop.chance(80)) {
+            client.after(1, () -> answer.completeExceptionally(UNAVAILABLE));
+            return answer;
+        }
+        client.after(timeout.toMillis(), () -> answer.completeExceptionally(TIMEOUT));
+        if (!isLost())
+            loop.after(
+                    delay,
+                    () -> execution.accept(result -> {
+                        if (!isLost()) client.after(faults.delay(), () -> answer.complete(result));
+                    }));
+        return answer;
+    }
+
+    private boolean isLost() {
+        return client.isCutOff() || faults.loses();
+    }
+
+    /** Like the driver's pages, it returns each row once. */
+    private final class Result implements AsyncResultSet {
+        private final ColumnDefinitions columns;
+        private final int size;
+        private final ListIterator<Row> rows;
+        private final boolean isApplied;
+        private final Optional<RingRead> next;
+
+        Result(ColumnDefinitions columns, List<Row> rows, boolean isApplied, Optional<RingRead> next) {
+            this.columns = columns;
+            this.size = rows.size();
+            this.rows = rows.listIterator();
+            this.isApplied = isApplied;
+            this.next = next;
+        }
+
+        @Override
+        public ColumnDefinitions getColumnDefinitions() {
+            return columns;
+        }
+
+        @Override
+        public ExecutionInfo getExecutionInfo() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public int remaining() {
+            return size - rows.nextIndex();
+        }
+
+        @Override
+        public Iterable<Row> currentPage() {
+            return () -> rows;
+        }
+
+        @Override
+        public boolean hasMorePages() {
+            return next.isPresent();
+        }
+
+        @Override
+        public CompletionStage<AsyncResultSet> fetchNextPage() {
+            return read(next.orElseThrow());
+        }
+
+        @Override
+        public boolean wasApplied() {
+            return isApplied;
+        }
+    }
+}

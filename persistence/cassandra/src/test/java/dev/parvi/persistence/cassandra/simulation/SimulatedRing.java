@@ -1,0 +1,202 @@
+package dev.parvi.persistence.cassandra.simulation;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import dev.parvi.testkit.simulation.EventLoop;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Three servers with one keyspace. A request that cannot be completed gets no answer. */
+public final class SimulatedRing {
+    private static final int QUORUM = 2;
+
+    private final EventLoop loop;
+    private final RingFaults faults;
+    private final List<Replica> replicas = List.of(new Replica(), new Replica(), new Replica());
+    private final Map<Partition, Paxos> transactions = new HashMap<>();
+    private final Map<String, Long> countsByKind = new HashMap<>();
+    private final Map<Partition, Long> countsByPartition = new HashMap<>();
+    private Predicate<RingRequest> isDropped = request -> false;
+    private Runnable onEpoch = () -> {};
+    private long writtenAt;
+
+    record Partition(String table, RowKey key) {}
+
+    public SimulatedRing(EventLoop loop) {
+        this.loop = loop;
+        this.faults = new RingFaults(loop);
+        var first = request("INSERT INTO parvi.feed_epoch(feed, current, first) VALUES (0, 1, 1)");
+        for (var replica : replicas)
+            replica.apply("feed_epoch", first.partitions().get(0), RingRequest.mutationOf(List.of(first), 1));
+    }
+
+    public RingFaults faults() {
+        return faults;
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    long writtenAt() {
+        return writtenAt;
+    }
+
+    /** Acknowledges these writes without storing them, which takes a mechanism out of the store. */
+    void drop(Predicate<RingRequest> writes) {
+        isDropped = writes;
+    }
+
+    public void onEpoch(Runnable listener) {
+        onEpoch = listener;
+    }
+
+    /** Returns the number of statements so far by their text. A batch counts as its first statement. */
+    Map<String, Long> countsByKind() {
+        return countsByKind;
+    }
+
+    /** Returns the number of statements so far that have named only this partition. */
+    Map<Partition, Long> countsByPartition() {
+        return countsByPartition;
+    }
+
+    private void count(RingRequest request) {
+        countsByKind.merge(request.kind().text, 1L, Long::sum);
+        if (request.partitions().size() == 1) countsByPartition.merge(partitionOf(request), 1L, Long::sum);
+    }
+
+    /** Stops a server for a while, runs a repair, or drops the tombstones that the store has declared short-lived. */
+    public void disturb() {
+        var replica = loop.oneOf(replicas);
+        switch (loop.below(4)) {
+            case 0 -> {
+                loop.trace(() -> "a repair runs");
+                for (var other : replicas)
+                    if (other != replica && other.isUp() && replica.isUp()) other.streamTo(replica);
+            }
+            case 1 -> replica.partitions("list_entry").values().forEach(PartitionData::compact);
+            default -> {
+                var millis = faults.stall();
+                loop.trace(() -> "server " + replicas.indexOf(replica) + " stops for " + millis + " ms");
+                replica.stop();
+                var hintsExpire = loop.chance(50);
+                loop.after(millis, () -> {
+                    for (var hint : replica.start()) if (!hintsExpire) loop.after(faults.longDelay(), hint);
+                });
+            }
+        }
+    }
+
+    /** Returns any quorum, or no replica if too few are up. */
+    List<Replica> quorum() {
+        var up = new ArrayList<>(replicas);
+        up.removeIf(replica -> !replica.isUp());
+        while (up.size() > QUORUM) up.remove(loop.below(up.size()));
+        return up.size() == QUORUM ? up : List.of();
+    }
+
+    /** @param onDone gets whether the condition held, if there is one */
+    void write(List<RingRequest> batch, long timestamp, Consumer<Boolean> onDone) {
+        var first = batch.get(0);
+        count(first);
+        if (isDropped.test(first)) onDone.accept(true);
+        else if (!first.kind().conditions.isEmpty()) paxos(first).write(batch, onDone);
+        else {
+            var mutation = RingRequest.mutationOf(batch, timestamp);
+            var onStored = afterCalls(first.partitions().size(), () -> onDone.accept(true));
+            for (var partition : first.partitions())
+                replicate(first.kind().table.name(), partition, mutation, onStored);
+        }
+    }
+
+    /** A write reaches each replica at any time, or never. */
+    void replicate(String table, RowKey partition, PartitionData mutation, Runnable onQuorum) {
+        var onStored = afterCalls(QUORUM, () -> {
+            onQuorum.run();
+            if (table.equals("feed_epoch")) onEpoch.run();
+        });
+        var missing =
+                table.equals("event") && faults.hitsAppend() && loop.chance(50) ? 2 : faults.missesReplica() ? 1 : 0;
+        var start = loop.below(replicas.size());
+        for (var n = 0; n < replicas.size(); n++) {
+            var replica = replicas.get((start + n) % replicas.size());
+            if (n >= missing || loop.chance(50))
+                loop.after(
+                        n < missing ? faults.longDelay() : faults.delay(),
+                        () -> deliver(replica, table, partition, mutation, onStored));
+        }
+    }
+
+    private void deliver(Replica replica, String table, RowKey partition, PartitionData mutation, Runnable onStored) {
+        if (replica.isUp()) {
+            writtenAt = loop.now();
+            replica.apply(table, partition, mutation);
+            onStored.run();
+        } else replica.addHint(() -> deliver(replica, table, partition, mutation, () -> {}));
+    }
+
+    /** The replicas of a plain read answer at different times, and the result waits until they are repaired. */
+    void read(RingRead read, Runnable onDone) {
+        var request = read.request();
+        count(request);
+        var isSerial = request.statement().getConsistencyLevel().isSerial();
+        var quorum = isSerial ? paxos(request).prepare() : quorum();
+        if (quorum.isEmpty()) return;
+        read.ask(quorum.get(0));
+        if (isSerial) {
+            read.ask(quorum.get(1));
+            read.resolve();
+            onDone.run();
+            return;
+        }
+        loop.after(faults.delay(), () -> {
+            read.ask(quorum.get(1));
+            var repairs = read.resolve();
+            var onRepaired = afterCalls(repairs.size(), onDone);
+            for (var repair : repairs)
+                loop.after(
+                        faults.delay(),
+                        () -> deliver(
+                                repair.replica(),
+                                request.kind().table.name(),
+                                repair.partition(),
+                                repair.mutation(),
+                                onRepaired));
+        });
+    }
+
+    /** Reads what all replicas have together, at once and without a repair. */
+    public List<Row> peek(String query, Object... values) {
+        var read = new RingRead(request(query, values));
+        replicas.forEach(read::ask);
+        read.resolve();
+        return read.rows();
+    }
+
+    private static RingRequest request(String text, Object... values) {
+        return RingRequest.of(StatementKind.of(text).prepared.bind(values));
+    }
+
+    private Paxos paxos(RingRequest request) {
+        return transactions.computeIfAbsent(
+                partitionOf(request), first -> new Paxos(this, loop, first.table, first.key));
+    }
+
+    private static Partition partitionOf(RingRequest request) {
+        return new Partition(request.kind().table.name(), request.partitions().get(0));
+    }
+
+    /** Returns a callback whose call of this number runs the task. */
+    private static Runnable afterCalls(int calls, Runnable task) {
+        if (calls == 0) task.run();
+        var left = new AtomicInteger(calls);
+        return () -> {
+            if (left.decrementAndGet() == 0) task.run();
+        };
+    }
+}
