@@ -21,8 +21,19 @@ public interface ChangeFeed {
      */
     CompletableFuture<FeedPage> feed(Slices slices, String prefix, String cursor, int max);
 
-    /** Returns a cursor from which the feed contains every event that is acknowledged from now on. */
+    /**
+     * Returns a cursor after every event that was acknowledged before this call, and before every event that is acknowledged after its
+     * completion. Events that are acknowledged in between may be on either side. It can take as long as {@link #awaitFeed}.
+     */
     CompletableFuture<String> feedEnd();
+
+    /**
+     * Returns a cursor from which the feed contains every event that is acknowledged from now on. Unlike {@link #feedEnd}, it does not wait for
+     * the feed, so earlier events of any age may follow the cursor too.
+     */
+    default CompletableFuture<String> recentCursor() {
+        return feedEnd();
+    }
 
     /** Returns a text that differs from an earlier one if any log has got events since. It is empty if the store cannot find that out cheaply at the moment. */
     default CompletableFuture<String> changeMark() {
@@ -59,7 +70,7 @@ public interface ChangeFeed {
     }
 
     /**
-     * Completes when the feed has every event that was stored before this call. {@link #feedEnd} is after these events from then on.
+     * Completes when the feed has every event that was stored before this call. {@link #recentCursor} is after these events from then on.
      *
      * <p>A reader of all slices that then reads up to a {@linkplain FeedPage#isLast last page} has a <i>cut</i>: whole appends, and with each one
      * all that were acknowledged before it began. This does not hold for a reader that has begun with an empty cursor.

@@ -51,6 +51,8 @@ public final class StoreName {
                         feed((Slices) arguments[0], (String) arguments[1], (String) arguments[2], (int) arguments[3]);
                     case "feedEnd" ->
                         cursors().thenCompose(cursors -> store.feedEnd().thenApply(cursors::shown));
+                    case "recentCursor" ->
+                        cursors().thenCompose(cursors -> store.recentCursor().thenApply(cursors::shown));
                     default -> method.invoke(store, arguments);
                 };
             } catch (InvocationTargetException failure) {

@@ -69,7 +69,7 @@ public final class StoreReader implements AutoCloseable {
     /** Returns the checkpoint of a new copy. Its feed begins before its listing, so that nothing falls between them. */
     public static ExportCheckpoint start(EventStore store, String prefix) {
         return ExportCheckpoint.newBuilder()
-                .setFeedCursor(StoreRetries.get(store::feedEnd))
+                .setFeedCursor(StoreRetries.get(store::recentCursor))
                 .setListingsLeft(prefix.isEmpty() ? 1 : 2)
                 .build();
     }

@@ -271,6 +271,11 @@ final class CassandraStore implements EventStore {
     }
 
     @Override
+    public CompletableFuture<String> recentCursor() {
+        return reading(feed::recent);
+    }
+
+    @Override
     public boolean isFeedPrompt() {
         return false;
     }

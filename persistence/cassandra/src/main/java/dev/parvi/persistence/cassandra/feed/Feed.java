@@ -69,8 +69,13 @@ public final class Feed {
         this.settings = settings;
     }
 
-    /** Returns the cursor from which the feed delivers everything that is acknowledged from now on. */
+    /** Returns a cursor after everything that was acknowledged before this call. */
     public CompletableFuture<String> end() {
+        return awaitStored().thenCompose(closed -> recent());
+    }
+
+    /** Returns the cursor from which the feed delivers everything that is acknowledged from now on. */
+    public CompletableFuture<String> recent() {
         return epochs.read().thenApply(seen -> Cursor.epoch(seen.open(), 0).toString());
     }
 

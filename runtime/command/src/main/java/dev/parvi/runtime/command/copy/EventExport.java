@@ -84,7 +84,7 @@ final class EventExport {
     private EventCursor copy(EventCursor from, OutputStream out) throws IOException {
         var cursors = StoreRetries.get(new StoreGeneration(store, () -> false)::cursors);
         StoreRetries.get(store::awaitFeed);
-        end = StoreRetries.get(store::feedEnd);
+        end = StoreRetries.get(store::recentCursor);
         var at = from;
         FeedPage page;
         do {
