@@ -156,6 +156,11 @@ final class ProcessSimulationTest {
         return request;
     }
 
+    static Simulation errands() {
+        var test = new ProcessSimulationTest();
+        return test.simulation(new Errand(test::pay));
+    }
+
     private Simulation simulation(EventConsumer<?> function) {
         return Simulation.of(new Jar(), new ErrandEntity())
                 .with(function)

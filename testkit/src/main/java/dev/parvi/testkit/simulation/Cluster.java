@@ -74,7 +74,7 @@ final class Cluster {
 
     /** Returns the store without delays and faults. */
     EventStore direct() {
-        return StoreRequest.storeOf(disk, true, request -> request.executeOn(disk));
+        return StoreRequest.storeOf(disk, true, disk::execute);
     }
 
     /** Nodes that end are not replaced any more. */
@@ -105,7 +105,10 @@ final class Cluster {
     }
 
     private void leave(SimulatedNode node) {
-        loop.after(network.awaited(loop.below(3_000)), () -> end(node));
+        loop.after(network.awaited(loop.below(3_000)), () -> {
+            disk.disconnect(node);
+            end(node);
+        });
         var member = node.member();
         if (member != null) node.after(loop.below(2_000), member::leave);
     }
@@ -246,7 +249,7 @@ final class Cluster {
 
     /** Sends the hint of an owner. Each message has its own delay, so they overtake each other. */
     void onAcknowledged(String entity, long revision) {
-        if (feed.isPrompt()) return;
+        if (disk.isFeedPrompt()) return;
         Runnable arrival = () -> workersOf(entity).forEach(worker -> worker.hint(Map.of(entity, revision)));
         loop.after(network.delay(), arrival);
         if (network.repeats()) loop.after(network.longDelay(), arrival);
@@ -281,7 +284,7 @@ final class Cluster {
     String behind() {
         for (var worker : assigned.values())
             if (!Purger.isName(worker.name())
-                    && !feed.isAtEnd(
+                    && !disk.isAtEnd(
                             worker.number(),
                             worker.type(),
                             disk.position(worker.name(), worker.number()).getCursor()))

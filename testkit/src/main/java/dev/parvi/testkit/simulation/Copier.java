@@ -43,7 +43,7 @@ final class Copier implements CopyHost {
             if (pauseMax > 0 && suspendedMillis == 0 && network.isFaulty() && loop.below(SUSPENDED_EVERY) == 0)
                 suspend();
             if (pauseMax > 0) loop.sleep(loop.below(pauseMax));
-            return loop.await(request.executeOn(disk));
+            return loop.await(disk.execute(request));
         });
     }
 

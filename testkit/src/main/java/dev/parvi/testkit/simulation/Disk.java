@@ -9,6 +9,7 @@ import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Futures;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ConsumerPosition;
 import java.nio.charset.StandardCharsets;
@@ -22,8 +23,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The store in memory, with a {@link SimulatedFeed}. For the checks, it also remembers the events that were removed. */
-final class Disk extends InMemoryStore {
+/**
+ * The store in memory, with a {@link SimulatedFeed}. For the checks, it also remembers the events that were removed. The tests of a real store extend
+ * it: that store then answers the requests, and this one only records for the checks what was shown.
+ */
+class Disk extends InMemoryStore {
     private static final Log EMPTY = new Log();
 
     private final EventLoop loop;
@@ -38,6 +42,39 @@ final class Disk extends InMemoryStore {
     Disk(EventLoop loop, Network network, int server) {
         this.loop = loop;
         this.feed = new SimulatedFeed(loop, network, this, server);
+    }
+
+    /** Returns the store as a node reaches it. */
+    EventStore connect(SimulatedNode node, StoreConnection connection) {
+        return connection.overNetwork();
+    }
+
+    /** Called when a node ends gracefully. */
+    void disconnect(SimulatedNode node) {}
+
+    /** Executes the request of a program that blocks, such as a copy. */
+    CompletableFuture<?> execute(StoreRequest request) {
+        return request.executeOn(this);
+    }
+
+    /** Causes a fault of the store itself. */
+    void disturb() {
+        var millis = loop.below(30_000);
+        loop.trace(() -> "the feed stalls for " + millis + " ms");
+        feed.stall(millis);
+    }
+
+    boolean hasReplica() {
+        return true;
+    }
+
+    /** @see SimulatedFeed#isAtEnd */
+    boolean isAtEnd(int worker, String type, String cursor) {
+        return feed.isAtEnd(worker, type, cursor);
+    }
+
+    List<Schedule.Timer> timersOf(String owner) {
+        return timers().earliest(owner, Integer.MAX_VALUE).join();
     }
 
     /** Changes this store, and later its replica. */
@@ -185,8 +222,7 @@ final class Disk extends InMemoryStore {
         return logs.keySet().stream()
                 .flatMap(log -> Stream.concat(
                         remaining(log).stream().map(entry -> entry.event().toByteString()),
-                        timers().earliest(log, Integer.MAX_VALUE).join().stream()
-                                .map(Schedule.Timer::command)))
+                        timersOf(log).stream().map(Schedule.Timer::command)))
                 .anyMatch(bytes -> bytes.toString(StandardCharsets.ISO_8859_1).contains(wanted));
     }
 

@@ -1,6 +1,7 @@
 package dev.parvi.testkit.simulation;
 
 import dev.parvi.core.logs.Logs;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreName;
 import java.util.HashSet;
@@ -8,15 +9,18 @@ import java.util.Set;
 
 /** A program outside of Parvi that reads all events with a cursor, and begins again if the store refuses it. */
 final class FeedFollower {
+    private static final int PAGE = 10_000;
+
     private final Set<String> seen = new HashSet<>();
     private String cursor = "";
 
     void read(Cluster cluster) {
         var disk = cluster.disk();
-        var cursors = new StoreName(disk).cursors().join().in(cluster.generation());
+        var store = cluster.direct();
+        var cursors = new StoreName(store).cursors().join().in(cluster.generation());
         for (var isLast = false; !isLast; )
             try {
-                var page = disk.feed().read(EventStore.Slices.ALL, "", cursors.stored(cursor), Integer.MAX_VALUE);
+                var page = Failures.await(store.feed(EventStore.Slices.ALL, "", cursors.stored(cursor), PAGE));
                 for (var event : page.events())
                     seen.add(nameOf(disk.history(event.entity()).get((int) event.revision() - 1)));
                 cursor = cursors.shown(page.next());
@@ -27,11 +31,15 @@ final class FeedFollower {
     }
 
     void requireAll(Cluster cluster) {
+        var disk = cluster.disk();
+        var stored = disk.entities().stream()
+                .flatMap(entity -> disk.remaining(entity).stream())
+                .toList();
+        var unused = cluster.loop().await(cluster.direct().awaitFeed());
         read(cluster);
-        for (var entity : cluster.disk().entities())
-            for (var event : cluster.disk().remaining(entity))
-                if (!seen.contains(nameOf(event)))
-                    throw new AssertionError("a reader of the feed has missed " + nameOf(event));
+        for (var event : stored)
+            if (event.revision() > disk.erased(event.log()) && !seen.contains(nameOf(event)))
+                throw new AssertionError("a reader of the feed has missed " + nameOf(event));
     }
 
     private static String nameOf(Logs.Entry event) {

@@ -101,6 +101,7 @@ abstract class MemoryEntity implements Owner<Pending>, CommandPipeline.Archive {
         early = null;
         stored = pipeline.revision();
         acknowledged = isUnconfirmed() ? null : pipeline.version();
+        if (!isUnconfirmed() && logs.mayGetLateAppend(entity)) sequencer.expectLateAppend();
         onStored(stored, false);
         sequencer.onStored(stored);
         waiting.forEach(this::receive);

@@ -115,10 +115,9 @@ final class Operator {
                 unfinished = event + " is held: " + held.getFailure();
             }
             if (unfinished == null
-                    && !disk.timers()
-                            .due(Disk.ownerOf(consumer, worker), run.horizonMillis(), 1)
-                            .join()
-                            .isEmpty()) unfinished = consumer + " has a timer that is due";
+                    && disk.timersOf(Disk.ownerOf(consumer, worker)).stream()
+                            .anyMatch(timer -> timer.timeMillis() <= run.horizonMillis()))
+                unfinished = consumer + " has a timer that is due";
         }
         return unfinished;
     }

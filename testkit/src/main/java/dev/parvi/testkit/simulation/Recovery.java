@@ -58,7 +58,7 @@ final class Recovery {
         var server = loop.below(2);
         var disk = new Disk(loop, run.network(), server);
         var target = copier.connect(disk, 0);
-        switch (loop.below(4)) {
+        switch (old.disk().hasReplica() ? loop.below(4) : 1 + loop.below(3)) {
             case 0 -> failOver(disk, target, server == 0 ? Resumption.POSITIONS : Resumption.LOST_CURSORS);
             case 1 -> export(disk, target);
             case 2 -> backUp(disk, target);

@@ -46,7 +46,7 @@ final class Run {
         skipsPolls = !loop.chance(1);
         deployment = Deployment.of(application, loop);
         releases = new Releases(this);
-        var disk = new Disk(loop, network, 0);
+        var disk = application.surroundings().firstStore.apply(loop, network);
         cluster = new Cluster(this, disk, new Checks(loop, disk, application));
         clients = new Clients(this);
     }
@@ -142,11 +142,7 @@ final class Run {
                 cluster.alertAll();
                 if (loop.chance(50)) loop.after(network.longDelay(), () -> node.setClockError(0));
             }
-            default -> {
-                var millis = loop.below(30_000);
-                loop.trace(() -> "the feed stalls for " + millis + " ms");
-                cluster.feed().stall(millis);
-            }
+            default -> cluster.disk().disturb();
         }
     }
 
@@ -215,9 +211,10 @@ final class Run {
     private void end() {
         loop.trace(() -> "everything is at rest");
         var result = cluster.checks().atEnd(releases.lasting(), releases.gone(), horizonMillis());
-        follower.requireAll(cluster);
+
         application.surroundings().providers.forEach(KeyedCalls::requireOnce);
         application.invariant().accept(result);
+        follower.requireAll(cluster);
         loop.end();
     }
 

@@ -11,6 +11,7 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventLog;
+import dev.parvi.persistence.EventStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,8 +34,15 @@ final class StoreConnection {
     }
 
     DeliveryStore store() {
-        return new StoreAdapter(
-                StoreRequest.storeOf(disk, loop.chance(cluster.deployment().togetherPercent()), this::send));
+        return new StoreAdapter(disk.connect(node, this));
+    }
+
+    EventStore overNetwork() {
+        return StoreRequest.storeOf(disk, loop.chance(cluster.deployment().togetherPercent()), this::send);
+    }
+
+    Cluster cluster() {
+        return cluster;
     }
 
     private CompletableFuture<?> send(StoreRequest request) {
@@ -106,19 +114,23 @@ final class StoreConnection {
         return result;
     }
 
-    private void beforeErasure(String log, long revision) {
+    void beforeErasure(String log, long revision) {
         if (revision <= disk.erased(log)) return;
         loop.trace(() -> node + " erases " + log + " up to " + revision);
         if (Disk.isEntity(log)) cluster.checks().onPurge(log, revision, cluster.lastingConsumers());
     }
 
-    private void onAppended(EventLog.Append append, List<Schedule.Change> changes) {
+    void onAppended(EventLog.Append append, List<Schedule.Change> changes) {
         var history = disk.history(append.entity());
         for (var entry : history.subList((int) append.expectedRevision(), history.size())) {
             loop.trace(() -> node + " stores " + Lines.of(entry, cluster.application()));
             cluster.checks().onStored(entry);
         }
         cluster.onStored(node, append.entity());
+        onChanged(changes);
+    }
+
+    void onChanged(List<Schedule.Change> changes) {
         for (var change : changes) {
             loop.trace(() -> node + " " + Lines.of(change));
             if (!change.isCancellation()) cluster.onTimer(node, change.timer());

@@ -20,15 +20,17 @@ record StoreRequest(Method method, List<@Nullable Object> arguments) {
     private static final Set<String> REMOVALS = Set.of("deleteTo", "skipTo", "deleteSnapshots", "remove", "postpone");
 
     /** Returns a store that passes each call with a future to the function. */
-    static EventStore storeOf(Disk disk, boolean appendsTogether, Function<StoreRequest, CompletableFuture<?>> send) {
-        var timers = proxy(TimerStore.class, (view, method, arguments) -> call(disk.timers(), method, arguments, send));
+    static EventStore storeOf(
+            EventStore store, boolean appendsTogether, Function<StoreRequest, CompletableFuture<?>> send) {
+        var timers =
+                proxy(TimerStore.class, (view, method, arguments) -> call(store.timers(), method, arguments, send));
         return proxy(
                 EventStore.class,
                 (view, method, arguments) -> method.getReturnType() == TimerStore.class
                         ? timers
                         : method.getName().equals("appendsTogether")
                                 ? Boolean.valueOf(appendsTogether)
-                                : call(disk, method, arguments, send));
+                                : call(store, method, arguments, send));
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
@@ -69,9 +71,9 @@ record StoreRequest(Method method, List<@Nullable Object> arguments) {
         return isWrite() ? disk.write(this::invoke) : invoke(disk);
     }
 
-    private CompletableFuture<?> invoke(Disk disk) {
+    CompletableFuture<?> invoke(EventStore store) {
         try {
-            var target = method.getDeclaringClass().isInstance(disk) ? disk : disk.timers();
+            var target = method.getDeclaringClass().isInstance(store) ? store : store.timers();
             return (CompletableFuture<?>) Objects.requireNonNull(method.invoke(target, arguments.toArray()));
         } catch (ReflectiveOperationException failure) {
             throw new IllegalStateException(failure.getCause());

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /** The systems around an {@link Application}, and the parts of Parvi that a test of the simulation has broken. It must not change during a run. */
@@ -29,6 +30,7 @@ public final class Surroundings {
     boolean forcesPurges;
     boolean hasRoster = true;
     boolean namesEvents = true;
+    BiFunction<EventLoop, Network, Disk> firstStore = (loop, network) -> new Disk(loop, network, 0);
     UnaryOperator<DeliveryStore> entityStores = UnaryOperator.identity();
     UnaryOperator<DeliveryStore> workerStores = UnaryOperator.identity();
     UnaryOperator<Ownership> ownerships = UnaryOperator.identity();

@@ -1,11 +1,14 @@
 package dev.parvi.persistence.cassandra.simulation;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.parvi.persistence.EventStore.StoredEvent;
+import dev.parvi.persistence.cassandra.history.Histories;
 import dev.parvi.testkit.simulation.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -176,6 +179,38 @@ public final class SimulatedRing {
         replicas.forEach(read::ask);
         read.resolve();
         return read.rows();
+    }
+
+    /** Returns the events of a log that any replica has, by revision. The last ones may still be discarded. */
+    public Map<Long, StoredEvent> peekEvents(String log, long from) {
+        var events = new TreeMap<Long, StoredEvent>();
+        var partitions = peekPartitions(log).size();
+        for (var bucket = 0L; bucket < partitions; bucket++)
+            for (var row : peek(
+                    "SELECT number, writer, record FROM parvi.event WHERE entity = ? AND bucket = ? AND kind = 0 AND number >= ?",
+                    log,
+                    bucket,
+                    from))
+                events.put(
+                        row.getLong(0),
+                        new StoredEvent(log, row.getLong(0), row.getString(1), Histories.bytes(row.getByteBuffer(2))));
+        return events;
+    }
+
+    /** Returns the revision up to which a log is deleted. */
+    public long peekDeleted(String log) {
+        return peekPartitions(log).stream()
+                .mapToLong(row -> row.getLong("deleted"))
+                .max()
+                .orElse(0);
+    }
+
+    private List<Row> peekPartitions(String log) {
+        var found = new ArrayList<Row>();
+        while (found.addAll(peek(
+                "SELECT DISTINCT deleted FROM parvi.event WHERE entity = ? AND bucket = ?", log, (long) found.size())))
+            continue;
+        return found;
     }
 
     private static RingRequest request(String text, Object... values) {
