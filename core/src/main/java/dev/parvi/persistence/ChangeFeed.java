@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 /** Reads the events of all entities, for consumers and streams. A part of the {@link EventStore}. */
 public interface ChangeFeed {
     /**
-     * Reads the change feed: the stored events of all entities, page by page. It contains every acknowledged event, and the events of an
-     * entity in order. An event may appear again, so readers keep the last revision of each entity. Events that were deleted before they
+     * Reads the change feed: the stored events of all entities, page by page. It contains every event that was acknowledged or
+     * read, and the events of an entity in order. After a failure, recent events may appear again, so readers keep the last revision of each
+     * entity. Events that were deleted before they
      * were read are left out. Fails with {@link LostCursor} if the store cannot continue from the cursor.
      *
      * @param prefix the start of the wanted ids; empty for all
@@ -46,7 +47,7 @@ public interface ChangeFeed {
     }
 
     /**
-     * Returns the logs whose events readers may have missed after a move of the database, each with the first such revision. Blocks for long.
+     * Returns the logs whose events readers may have missed under an earlier release, each with the first such revision. Blocks for long.
      *
      * @param addsAgain whether these events and the later ones of their logs move to the end of the feed. No node may run then
      */

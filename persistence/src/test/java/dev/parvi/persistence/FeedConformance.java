@@ -233,9 +233,8 @@ public abstract class FeedConformance extends ListConformance {
                 later,
                 () -> later.revisions("e/1").contains(6L)
                         && later.revisions("later").contains(1L));
-        // Stores that only know the approximate end of the feed may return older events first.
-        assertThat(later.revisions("e/1").stream().filter(revision -> revision > 4))
-                .containsExactly(5L, 6L);
+        assertThat(later.revisions("e/1")).containsExactly(5L, 6L);
+        assertThat(later.entities()).containsExactly("e/1", "later");
     }
 
     @Test

@@ -27,6 +27,7 @@ public final class FeedReader {
     private final Map<String, Map<Long, StoredEvent>> delivered = new TreeMap<>();
 
     private final List<DamagedRecord> damaged = new ArrayList<>();
+    private final List<StoredEvent> repeated = new ArrayList<>();
     private String cursor;
     private int events;
 
@@ -79,6 +80,10 @@ public final class FeedReader {
         return events;
     }
 
+    public List<StoredEvent> repeated() {
+        return repeated;
+    }
+
     public List<DamagedRecord> damaged() {
         return damaged;
     }
@@ -110,7 +115,10 @@ public final class FeedReader {
                 .computeIfAbsent(event.entity(), entity -> new LinkedHashMap<>())
                 .putIfAbsent(event.revision(), event);
         if (before == null) events++;
-        else assertThat(event).isEqualTo(before);
+        else {
+            assertThat(event).isEqualTo(before);
+            repeated.add(event);
+        }
     }
 
     private static void pause() {

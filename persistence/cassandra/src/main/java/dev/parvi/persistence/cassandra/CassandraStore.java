@@ -22,8 +22,12 @@ import dev.parvi.persistence.cassandra.connection.StoreHost;
 import dev.parvi.persistence.cassandra.connection.StoreThreads;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.epochs.FeedCql;
+import dev.parvi.persistence.cassandra.epochs.OwnWatermark;
+import dev.parvi.persistence.cassandra.epochs.WatermarkCql;
+import dev.parvi.persistence.cassandra.epochs.Watermarks;
 import dev.parvi.persistence.cassandra.feed.EntityFeedReader;
 import dev.parvi.persistence.cassandra.feed.Feed;
+import dev.parvi.persistence.cassandra.feed.FeedEnd;
 import dev.parvi.persistence.cassandra.history.Announcements;
 import dev.parvi.persistence.cassandra.history.AppendQueue;
 import dev.parvi.persistence.cassandra.history.CassandraAppends;
@@ -32,6 +36,8 @@ import dev.parvi.persistence.cassandra.history.Cql;
 import dev.parvi.persistence.cassandra.history.Deletions;
 import dev.parvi.persistence.cassandra.history.Fences;
 import dev.parvi.persistence.cassandra.history.Histories;
+import dev.parvi.persistence.cassandra.history.LateAppends;
+import dev.parvi.persistence.cassandra.history.MissedAppends;
 import dev.parvi.persistence.cassandra.history.PartitionState;
 import dev.parvi.persistence.cassandra.history.Partitions;
 import dev.parvi.persistence.cassandra.history.RingWalk;
@@ -48,6 +54,7 @@ import dev.parvi.persistence.cassandra.timers.Timers;
 import dev.parvi.protobuf.Risk;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -57,6 +64,9 @@ import java.util.function.UnaryOperator;
 /** The event store in Cassandra. It connects the topics that the package description lists. */
 final class CassandraStore implements EventStore {
     private static final Duration CLOSING_MAX = Duration.ofSeconds(30);
+
+    /** Without its final watermark, a store counts as crashed, which only repeats its last events. */
+    private static final Duration WATERMARK_MAX = Duration.ofSeconds(5);
 
     private final RingRisks risks;
     private final Requests requests;
@@ -68,6 +78,9 @@ final class CassandraStore implements EventStore {
     private final ConditionalWrites conditionalWrites;
     private final StoreHost host;
     private final Feed feed;
+    private final FeedEnd feedEnd;
+    private final OwnWatermark watermark;
+    private final MissedAppends missedAppends;
     private final Timers timers;
     private final Lists lists;
     private final AppendQueue writes;
@@ -83,6 +96,7 @@ final class CassandraStore implements EventStore {
             StoreHost host) {
         var cql = new Cql(session, keyspace, settings.scope());
         var feedCql = new FeedCql(session, keyspace, settings.scope());
+        var watermarkCql = new WatermarkCql(session, keyspace, settings.scope());
         var timerCql = new TimerCql(session, keyspace, settings.scope());
         var listCql = new ListCql(session, keyspace, settings.scope());
         var name = "Cassandra, keyspace " + keyspace;
@@ -93,14 +107,22 @@ final class CassandraStore implements EventStore {
         this.partitions = new Partitions(requests, cql, settings.liveEntitiesMax());
         var fences = new Fences(requests, cql, settings.liveEntitiesMax());
         this.snapshots = new Snapshots(name, requests, cql, partitions, common.verifySnapshots(), readers);
-        var epochs = new Epochs(requests, feedCql);
-        var announcements = new Announcements(requests, feedCql, epochs, settings);
-        this.conditionalWrites = new ConditionalWrites(requests, cql, partitions, fences, announcements, permit);
+        var epochs = new Epochs(requests, feedCql, settings.feedEpochsKept());
+        var watermarks = new Watermarks(requests, watermarkCql);
+        this.watermark = new OwnWatermark(requests, watermarkCql, epochs, watermarks, fences.self());
+        host.every("store-epochs", Epochs.REFRESH, () -> epochs.read().thenCompose(watermark::advance));
+        var announcements = new Announcements(requests, feedCql, epochs, watermark);
+        var lateAppends = new LateAppends(requests, feedCql, epochs, watermarks, partitions);
+        this.missedAppends = new MissedAppends(requests, cql, feedCql, epochs, watermarks, partitions, lateAppends);
+        this.conditionalWrites =
+                new ConditionalWrites(requests, cql, partitions, fences, lateAppends, watermark, permit);
         this.histories = new Histories(name, requests, cql, partitions, conditionalWrites, readers);
         this.deletions = new Deletions(cql, partitions, conditionalWrites, fences);
         this.walk = new RingWalk(requests, cql, partitions);
-        var entityReader = new EntityFeedReader(name, requests, cql, partitions, histories, conditionalWrites, readers);
-        this.feed = new Feed(requests, feedCql, epochs, walk, entityReader, settings);
+        var entityReader =
+                new EntityFeedReader(name, requests, cql, partitions, histories, conditionalWrites, lateAppends);
+        this.feed = new Feed(requests, feedCql, epochs, walk, entityReader);
+        this.feedEnd = new FeedEnd(feed, epochs, watermarks);
         var appends = new CassandraAppends(
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings, permit);
         var schema = new CassandraSchema(session, keyspace, settings);
@@ -213,7 +235,7 @@ final class CassandraStore implements EventStore {
     public CompletableFuture<List<StoredEvent>> find(String entity, String key) {
         if (key.isEmpty()) return CompletableFuture.completedFuture(List.of());
         var hashes = List.of(RecordChecksum.ofKey(key), RecordChecksum.ofKey(KeySpelling.other(key)));
-        return reading(() -> partitions.reaching(entity, 0).thenCompose(tail -> histories.find(entity, hashes, tail)));
+        return reading(() -> histories.find(entity, hashes));
     }
 
     @Override
@@ -260,7 +282,7 @@ final class CassandraStore implements EventStore {
 
     @Override
     public CompletableFuture<String> feedEnd() {
-        return reading(feed::end);
+        return reading(feedEnd::find);
     }
 
     @Override
@@ -280,7 +302,12 @@ final class CassandraStore implements EventStore {
 
     @Override
     public CompletableFuture<Void> awaitFeed() {
-        return reading(feed::awaitStored);
+        return reading(feed::awaitStored).thenAccept(end -> {});
+    }
+
+    @Override
+    public Map<String, Long> skippedEvents(boolean addsAgain) {
+        return missedAppends.find(walk, addsAgain);
     }
 
     @Override
@@ -323,6 +350,7 @@ final class CassandraStore implements EventStore {
     @Override
     public void close() {
         host.await(writes.close(), CLOSING_MAX);
+        host.await(watermark.close(), WATERMARK_MAX);
         host.close(requests::close);
     }
 

@@ -4,7 +4,7 @@
  * <ol>
  *   <li>{@link dev.parvi.persistence.cassandra.connection}: settings, sessions and requests.
  *   <li>{@link dev.parvi.persistence.cassandra.schema}: migration, and checks of the cluster.
- *   <li>{@link dev.parvi.persistence.cassandra.epochs}: the order of the change feed.
+ *   <li>{@link dev.parvi.persistence.cassandra.epochs}: the order of the change feed, and watermarks.
  *   <li>{@link dev.parvi.persistence.cassandra.history}: events and snapshots, and the protocol of appends and fencing.
  *   <li>{@link dev.parvi.persistence.cassandra.feed}: reads of the change feed.
  *   <li>{@link dev.parvi.persistence.cassandra.lists}: indexes.
@@ -23,6 +23,7 @@
  *   <li><b>Events and snapshots</b>, and so the positions and step logs of consumers, are deleted from the start of a partition. Each such range
  *       replaces the previous one.
  *   <li><b>Announcements</b> are deleted by partition, and not read afterwards.
+ *   <li><b>Active owners</b> leave one tombstone for each process that has ended, which is not counted.
  *   <li><b>Timers</b> are read from the first one that is left ({@code OpenTimes}).
  *   <li><b>Versions of entries</b> are read newest first, with a limit that ends before the deleted ones ({@code ListVersions}).
  *   <li><b>Entries of indexes</b> are deleted anywhere, and any node may add one among the deleted ones. A list can therefore leave out no part

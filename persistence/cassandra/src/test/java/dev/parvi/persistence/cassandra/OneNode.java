@@ -77,7 +77,8 @@ public final class OneNode {
     }
 
     private static void empty(String keyspace) {
-        for (var table : List.of("event", "snapshot", "feed_mark", "timer", "timer_time", "list_entry", "list_version"))
+        for (var table :
+                List.of("event", "snapshot", "feed_mark", "fence", "timer", "timer_time", "list_entry", "list_version"))
             if (hasRows(keyspace + "." + table)) execute("TRUNCATE " + keyspace + "." + table);
     }
 

@@ -24,22 +24,28 @@ public final class Epochs {
     /** The maximum number of epochs that one increment deletes, even if fewer epochs are to be kept than before. */
     private static final long FORGOTTEN_MAX = 50;
 
-    private static final Duration REFRESH = LENGTH.dividedBy(3);
+    /** The period of the regular read. */
+    public static final Duration REFRESH = LENGTH.dividedBy(3);
+
+    /** Without readers, writers end an epoch after this time. That bounds its announcements, and the appends that no watermark covers. */
+    private static final Duration LENGTH_MAX = Duration.ofSeconds(30);
 
     private final Requests requests;
     private final FeedCql cql;
     private final Clocks clocks;
+    private final long kept;
     private final SingleFlight<Seen> reads;
     private volatile @Nullable Seen seen;
     private long since;
     private long sinceNanos;
 
-    public Epochs(Requests requests, FeedCql cql) {
+    /** @param kept the number of epochs whose announcements are kept */
+    public Epochs(Requests requests, FeedCql cql, long kept) {
         this.requests = requests;
         this.cql = cql;
         this.clocks = requests.host().clocks();
         this.reads = new SingleFlight<>(this::readNow, requests.host().timer());
-        requests.host().every("store-epochs", REFRESH, this::read);
+        this.kept = kept;
     }
 
     /** Returns the result of a read that begins after this call. */
@@ -56,9 +62,17 @@ public final class Epochs {
     }
 
     /** Increments the epoch if this one has lasted long enough, and deletes the announcements of epochs that are no longer kept. */
-    public CompletableFuture<Void> move(Seen from, long kept) {
+    public CompletableFuture<Void> move(Seen from) {
+        return move(from, LENGTH);
+    }
+
+    CompletableFuture<Void> moveIfOld(Seen from) {
+        return move(from, LENGTH_MAX);
+    }
+
+    private CompletableFuture<Void> move(Seen from, Duration length) {
         synchronized (this) {
-            if (since != from.current || clocks.nanos().getAsLong() - sinceNanos < LENGTH.toNanos())
+            if (since != from.current || clocks.nanos().getAsLong() - sinceNanos < length.toNanos())
                 return CompletableFuture.completedFuture(null);
             // All readers of a node get here at the same moment, and their transactions would contend for one row.
             sinceNanos = clocks.nanos().getAsLong();
@@ -110,7 +124,7 @@ public final class Epochs {
 
         /** Returns whether the feed is certain to find an append that was announced in this epoch and was stored before this read began. */
         public boolean finds(long epoch) {
-            return epoch > 0 && current < epoch + OPEN;
+            return epoch >= open();
         }
     }
 }

@@ -18,10 +18,12 @@ public final class FeedCql {
     private final PreparedStatement findEpoch;
     private final PreparedStatement moveEpoch;
     private final PreparedStatement addMark;
+    private final PreparedStatement repeatMark;
     private final PreparedStatement findMarks;
     private final PreparedStatement findMarkedEpochs;
     private final PreparedStatement findFirstMarks;
     private final PreparedStatement findMarksOf;
+
     private final PreparedStatement forgetMarks;
 
     public FeedCql(CqlSession session, String keyspace, CassandraSettings.Scope scope) {
@@ -30,17 +32,17 @@ public final class FeedCql {
         var mark = keyspace + ".feed_mark";
         findEpoch = session.prepare("SELECT current, first FROM " + epoch + " WHERE feed = 0");
         moveEpoch = session.prepare("UPDATE " + epoch + " SET current = ?, first = ? WHERE feed = 0 IF current = ?");
-        addMark = session.prepare(
-                "INSERT INTO " + mark + "(epoch, slice, entity, revision, bucket) VALUES (?, ?, ?, ?, ?)");
-        findMarks = session.prepare("SELECT entity, revision, bucket FROM " + mark
-                + " WHERE epoch = ? AND slice = ? AND entity >= ? LIMIT ?");
+        var insert = "INSERT INTO " + mark + "(epoch, slice, entity, revision, bucket) VALUES (?, ?, ?, ?, ?)";
+        addMark = session.prepare(insert + " USING TIMESTAMP ?");
+        repeatMark = session.prepare(insert);
+        var marks = "SELECT epoch, slice, WRITETIME(bucket) AS time, entity, revision, bucket FROM " + mark;
+        findMarks = session.prepare(marks + " WHERE epoch = ? AND slice = ? AND entity >= ? LIMIT ?");
         // With a limit below the page size, Cassandra reads the partitions at once instead of one after the other.
         findMarkedEpochs = session.prepare(
                 "SELECT epoch FROM " + mark + " WHERE epoch IN ? AND slice IN ? PER PARTITION LIMIT 1 LIMIT 1000");
-        findFirstMarks = session.prepare("SELECT slice, entity, revision, bucket FROM " + mark
-                + " WHERE epoch = ? AND slice IN ? PER PARTITION LIMIT ? LIMIT 1000");
-        findMarksOf = session.prepare("SELECT revision FROM " + mark
-                + " WHERE epoch IN ? AND slice = ? AND entity = ? PER PARTITION LIMIT 1");
+        findFirstMarks = session.prepare(marks + " WHERE epoch = ? AND slice IN ? PER PARTITION LIMIT ? LIMIT 1000");
+        findMarksOf = session.prepare(marks + " WHERE epoch IN ? AND slice = ? AND entity = ?");
+
         forgetMarks = session.prepare("DELETE FROM " + mark + " WHERE epoch = ? AND slice IN ?");
     }
 
@@ -57,8 +59,14 @@ public final class FeedCql {
                 .setIdempotent(false);
     }
 
-    public Statement<?> mark(long epoch, int slice, String entity, long revision, long bucket) {
-        return quorum(addMark.bind(epoch, slice, entity, revision, bucket));
+    /** Announces the events that will be stored under this epoch. */
+    public Statement<?> mark(long epoch, String entity, long revision, long bucket) {
+        return quorum(addMark.bind(epoch, Slices.of(entity), entity, revision, bucket, epoch));
+    }
+
+    /** Announces events that are stored under an earlier epoch. */
+    public Statement<?> markAgain(long epoch, String entity, long revision, long bucket) {
+        return quorum(repeatMark.bind(epoch, Slices.of(entity), entity, revision, bucket));
     }
 
     /** Finds the announcements of one epoch and slice, from this entity on. */
@@ -76,7 +84,7 @@ public final class FeedCql {
         return quorum(findFirstMarks.bind(epoch, SLICES, max));
     }
 
-    /** Finds the first announcement of an entity in each of these epochs. */
+    /** Finds the announcements of an entity in these epochs. */
     public Statement<?> findMarksOf(String entity, List<Long> epochs) {
         return quorum(findMarksOf.bind(epochs, Slices.of(entity), entity));
     }

@@ -6,13 +6,14 @@ import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.epochs.FeedCql;
+import dev.parvi.persistence.cassandra.epochs.Mark;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +38,6 @@ final class ClosedEpochs {
 
     /** Null if a read of announcements has ended since the last read of the epoch was requested. */
     private @Nullable CompletableFuture<Epochs.Seen> afterReads;
-
-    record Mark(String entity, long revision, long bucket) {}
 
     private record Start(long epoch, int slice, String entity) {}
 
@@ -86,18 +85,18 @@ final class ClosedEpochs {
         return requests.sendForAll(cql.findFirstMarks(epoch, FIRST_MARKS))
                 .thenApply(rows -> rows.stream()
                         .collect(Collectors.groupingBy(
-                                row -> row.getInt("slice"),
-                                Collectors.mapping(ClosedEpochs::mark, Collectors.toList()))));
+                                row -> row.getInt("slice"), Collectors.mapping(Mark::of, Collectors.toList()))));
     }
 
+    /** A full page may end among the announcements of its last entity, and gets the others too. */
     private CompletableFuture<List<Mark>> marks(long epoch, int slice, String entity) {
-        return requests.send(cql.findMarks(epoch, slice, entity, PAGE))
-                .thenApply(rows -> StreamSupport.stream(rows.currentPage().spliterator(), false)
-                        .map(ClosedEpochs::mark)
-                        .toList());
-    }
-
-    private static Mark mark(Row row) {
-        return new Mark(String.valueOf(row.getString("entity")), row.getLong("revision"), row.getLong("bucket"));
+        return requests.sendForAll(cql.findMarks(epoch, slice, entity, PAGE)).thenCompose(page -> {
+            var rest = page.size() < PAGE
+                    ? CompletableFuture.completedFuture(List.<Row>of())
+                    : requests.sendForAll(
+                            cql.findMarksOf(Mark.of(page.get(PAGE - 1)).entity(), List.of(epoch)));
+            return rest.thenApply(ofLast ->
+                    Stream.concat(page.stream(), ofLast.stream()).map(Mark::of).toList());
+        });
     }
 }

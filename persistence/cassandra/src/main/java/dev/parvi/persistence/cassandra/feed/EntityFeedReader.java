@@ -3,19 +3,26 @@ package dev.parvi.persistence.cassandra.feed;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventStore.FeedPage;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.epochs.Mark;
 import dev.parvi.persistence.cassandra.history.ConditionalWrites;
 import dev.parvi.persistence.cassandra.history.Cql;
 import dev.parvi.persistence.cassandra.history.Histories;
+import dev.parvi.persistence.cassandra.history.LateAppends;
 import dev.parvi.persistence.cassandra.history.PartitionState;
 import dev.parvi.persistence.cassandra.history.Partitions;
 import dev.parvi.persistence.cassandra.history.Term;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -34,12 +41,10 @@ public final class EntityFeedReader {
     private final Partitions partitions;
     private final Histories histories;
     private final ConditionalWrites conditionalWrites;
+    private final LateAppends lateAppends;
     private final Executor readers;
 
-    /**
-     * @param store the name of the store in a {@link DamagedRecord}
-     * @param readers the executor that converts rows to events
-     */
+    /** @param store the name of the store in a {@link DamagedRecord} */
     public EntityFeedReader(
             String store,
             Requests requests,
@@ -47,14 +52,15 @@ public final class EntityFeedReader {
             Partitions partitions,
             Histories histories,
             ConditionalWrites conditionalWrites,
-            Executor readers) {
+            LateAppends lateAppends) {
         this.store = store;
         this.requests = requests;
         this.cql = cql;
         this.partitions = partitions;
         this.histories = histories;
         this.conditionalWrites = conditionalWrites;
-        this.readers = readers;
+        this.lateAppends = lateAppends;
+        this.readers = requests.host().readers();
     }
 
     /** Reads at most this many events, and stops when their size exceeds that of a page. */
@@ -70,7 +76,8 @@ public final class EntityFeedReader {
         return read(reading)
                 .thenCompose(done -> isCertain(reading))
                 .thenCompose(isCertain -> isCertain
-                        ? CompletableFuture.completedFuture(reading.toChunk())
+                        ? Futures.inTurn(reading.tails.values(), tail -> lateAppends.beforeRead(part.entity, tail))
+                                .thenApply(inFeed -> reading.toChunk())
                         : readChunk(part, max, tries + 1));
     }
 
@@ -135,9 +142,35 @@ public final class EntityFeedReader {
      *
      * @param bucket the first partition
      * @param from the first revision
+     * @param repeatedFrom the revision from which on the events before the first epoch are delivered too
      * @param lastEpoch the last epoch to read; events that were announced later are delivered with their own epochs
      */
-    record Part(String entity, long bucket, long from, long lastEpoch) {}
+    record Part(String entity, long bucket, long from, long repeatedFrom, long firstEpoch, long lastEpoch) {
+        static Part upTo(long lastEpoch, String entity) {
+            return new Part(entity, 0, 1, 1, 0, lastEpoch);
+        }
+
+        /** Returns what these announcements of one entity cover. */
+        static Part of(List<Mark> marks) {
+            var first = Collections.min(marks, Comparator.comparingLong(Mark::revision));
+            var repeated = marks.stream()
+                    .filter(Mark::repeats)
+                    .mapToLong(Mark::revision)
+                    .min();
+            var epochs = marks.stream().mapToLong(Mark::epoch).summaryStatistics();
+            return new Part(
+                    first.entity(),
+                    first.bucket(),
+                    first.revision(),
+                    repeated.orElse(Long.MAX_VALUE),
+                    epochs.getMin(),
+                    epochs.getMax());
+        }
+
+        Part startingAt(long laterBucket, long revision) {
+            return new Part(entity, Math.max(bucket, laterBucket), revision, repeatedFrom, firstEpoch, lastEpoch);
+        }
+    }
 
     /**
      * The result of a read.
@@ -145,8 +178,15 @@ public final class EntityFeedReader {
      * @param bucket the partition at which to continue
      * @param next the revision at which to continue
      * @param isWhole whether the part was read completely
+     * @param hasLater whether events of later epochs follow
      */
-    record FeedChunk(List<StoredEvent> events, List<DamagedRecord> damaged, long bucket, long next, boolean isWhole) {}
+    record FeedChunk(
+            List<StoredEvent> events,
+            List<DamagedRecord> damaged,
+            long bucket,
+            long next,
+            boolean isWhole,
+            boolean hasLater) {}
 
     /** Identifies a partition whose last append was read, and was a plain append of this term. */
     private record Added(long bucket, Term term) {}
@@ -157,12 +197,17 @@ public final class EntityFeedReader {
         private final List<StoredEvent> events = new ArrayList<>();
         private final List<DamagedRecord> damaged = new ArrayList<>();
         private final Set<Added> added = new HashSet<>();
+
+        /** The partitions whose last append was read, by number. Faster readers may have passed its epoch before it landed. */
+        private final Map<Long, PartitionState> tails = new HashMap<>();
+
         private int wanted = ROWS_MIN;
         private long bytes;
         private long bucket;
         private long next;
         private long certain;
         private boolean isOver;
+        private boolean hasLater;
         private boolean readsAgain;
 
         Reading(Part part, int max) {
@@ -177,7 +222,7 @@ public final class EntityFeedReader {
         }
 
         FeedChunk toChunk() {
-            return new FeedChunk(events, damaged, bucket, next, isOver);
+            return new FeedChunk(events, damaged, bucket, next, isOver, hasLater);
         }
 
         /** Records that all appends before the last one are certain: an owner appends only after the previous append was acknowledged. */
@@ -197,6 +242,7 @@ public final class EntityFeedReader {
                 if (row.getLong("number") > head || isUncertain(row, head)) return false;
                 if (row.getLong("epoch") > part.lastEpoch) {
                     isOver = true;
+                    hasLater = true;
                     return true;
                 }
                 accept(row);
@@ -232,6 +278,8 @@ public final class EntityFeedReader {
             next = revision + 1;
             var plain = Cql.plain(row);
             if (plain != null && plain.from() <= revision) added.add(new Added(bucket, Cql.term(row)));
+            if (revision < part.repeatedFrom && row.getLong("epoch") < part.firstEpoch) return;
+            if (Cql.isLast(row)) tails.put(bucket, Cql.tail(bucket, row));
             try {
                 var event = histories.event(part.entity, row);
                 events.add(event);

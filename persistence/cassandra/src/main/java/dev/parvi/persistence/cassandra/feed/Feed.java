@@ -1,5 +1,7 @@
 package dev.parvi.persistence.cassandra.feed;
 
+import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntityListing.EntityPage;
@@ -7,20 +9,20 @@ import dev.parvi.persistence.EventStore.FeedPage;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
-import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.epochs.FeedCql;
+import dev.parvi.persistence.cassandra.epochs.Mark;
 import dev.parvi.persistence.cassandra.feed.EntityFeedReader.FeedChunk;
 import dev.parvi.persistence.cassandra.feed.EntityFeedReader.Part;
 import dev.parvi.persistence.cassandra.history.RingWalk;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
@@ -47,40 +49,31 @@ public final class Feed {
     private final ClosedEpochs closed;
     private final RingWalk walk;
     private final EntityFeedReader entityReader;
-    private final CassandraSettings settings;
+
     private final FeedDelay delay = new FeedDelay();
 
     /** The last epoch in which an announcement was found. No search is needed while it is open. */
     private final AtomicLong markedEpoch = new AtomicLong(-1);
 
-    public Feed(
-            Requests requests,
-            FeedCql cql,
-            Epochs epochs,
-            RingWalk walk,
-            EntityFeedReader entityReader,
-            CassandraSettings settings) {
+    /** A role that may only read cannot close epochs, so its walks deliver the events of open epochs too. */
+    private volatile boolean isReadOnly;
+
+    public Feed(Requests requests, FeedCql cql, Epochs epochs, RingWalk walk, EntityFeedReader entityReader) {
         this.requests = requests;
         this.cql = cql;
         this.epochs = epochs;
         this.closed = new ClosedEpochs(requests, cql, epochs);
         this.walk = walk;
         this.entityReader = entityReader;
-        this.settings = settings;
-    }
-
-    /** Returns a cursor after everything that was acknowledged before this call. */
-    public CompletableFuture<String> end() {
-        return awaitStored().thenCompose(closed -> recent());
     }
 
     /** Returns the cursor from which the feed delivers everything that is acknowledged from now on. */
     public CompletableFuture<String> recent() {
-        return epochs.read().thenApply(seen -> Cursor.epoch(seen.open(), 0).toString());
+        return epochs.read().thenApply(seen -> FeedCursor.epoch(seen.open(), 0).toString());
     }
 
-    /** Completes when the epochs that are open now are closed, or have no announcements. */
-    public CompletableFuture<Void> awaitStored() {
+    /** Waits until the epochs that are open now are closed, or have no announcements. Returns the first epoch after the stored events. */
+    public CompletableFuture<Long> awaitStored() {
         return epochs.read().thenCompose(seen -> awaitClosed(seen, seen));
     }
 
@@ -92,6 +85,7 @@ public final class Feed {
     }
 
     private CompletableFuture<Boolean> hasMarks(long firstEpoch, long lastEpoch) {
+        if (firstEpoch > lastEpoch) return CompletableFuture.completedFuture(false);
         var known = markedEpoch.get();
         if (firstEpoch <= known && known <= lastEpoch) return CompletableFuture.completedFuture(true);
         var open = LongStream.rangeClosed(firstEpoch, lastEpoch).boxed().toList();
@@ -101,18 +95,15 @@ public final class Feed {
         });
     }
 
-    private CompletableFuture<Void> awaitClosed(Epochs.Seen seen, Epochs.Seen first) {
-        var isWaiting = seen.open() > first.current()
-                ? CompletableFuture.completedFuture(false)
-                : hasMarks(seen.open(), first.current());
-        return isWaiting.thenCompose(found -> {
+    private CompletableFuture<Long> awaitClosed(Epochs.Seen seen, Epochs.Seen first) {
+        return hasMarks(seen.open(), first.current()).thenCompose(found -> {
             if (found)
-                return epochs.move(seen, settings.feedEpochsKept())
+                return epochs.move(seen)
                         .thenCompose(moved -> requests.host().after(PAUSE_MILLIS))
                         .thenCompose(paused -> epochs.read())
                         .thenCompose(later -> awaitClosed(later, first));
             delay.onClosed(first, seen);
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(Math.min(seen.open(), first.current() + 1));
         });
     }
 
@@ -122,7 +113,7 @@ public final class Feed {
      */
     public CompletableFuture<Long> next(String entity, String cursor) {
         return epochs.recent().thenCompose(seen -> {
-            var at = cursor.isEmpty() ? Cursor.walk(seen.open()) : Cursor.parse(cursor);
+            var at = cursor.isEmpty() ? FeedCursor.walk(seen.open()) : FeedCursor.parse(cursor);
             var slice = Slices.of(entity);
             var first = slice < at.place() ? at.epoch() + 1 : at.epoch();
             var isInSlice = slice == at.place() && !at.entity().isEmpty();
@@ -132,16 +123,25 @@ public final class Feed {
             var unread =
                     LongStream.rangeClosed(first, seen.current() + 1).boxed().toList();
             return requests.sendForAll(cql.findMarksOf(entity, unread))
-                    .thenApply(rows -> rows.stream()
-                            .mapToLong(row -> row.getLong("revision"))
-                            .min()
-                            .orElse(0));
+                    .thenCompose(rows -> firstOf(rows.stream().map(Mark::of).toList()));
         });
+    }
+
+    /** Callers know of a new event, which has an announcement. Any other announcement may be that of a fenced append, so the events decide then. */
+    private CompletableFuture<Long> firstOf(List<Mark> marks) {
+        if (marks.size() <= 1)
+            return CompletableFuture.completedFuture(
+                    marks.isEmpty() ? 0L : marks.get(0).revision());
+        return entityReader
+                .readChunk(Part.of(marks), 1)
+                .thenApply(chunk -> chunk.events().isEmpty() || !chunk.damaged().isEmpty()
+                        ? 0L
+                        : chunk.events().get(0).revision());
     }
 
     public CompletableFuture<FeedPage> page(Slices slices, String prefix, String cursor, int max) {
         return epochFor(slices, cursor).thenCompose(seen -> {
-            var at = cursor.isEmpty() ? Cursor.walk(seen.open()) : Cursor.parse(cursor);
+            var at = cursor.isEmpty() ? FeedCursor.walk(seen.open()) : FeedCursor.parse(cursor);
             if (at.epoch() > seen.current()) throw new LostCursor(cursor, "its epoch is in the future");
             var page = new Page(slices, prefix, max, at, seen);
             // Other readers may close epochs while this page is read, and it does not have their events.
@@ -165,37 +165,58 @@ public final class Feed {
     private CompletableFuture<Epochs.Seen> epochFor(Slices slices, String cursor) {
         return epochs.recent()
                 .thenCompose(seen -> cursor.isEmpty()
-                                || Cursor.parse(cursor).epoch() >= seen.open()
-                                        && !Cursor.parse(cursor).equals(Cursor.epoch(seen.open(), slices.first()))
+                                || FeedCursor.parse(cursor).epoch() >= seen.open()
+                                        && !FeedCursor.parse(cursor)
+                                                .equals(FeedCursor.epoch(seen.open(), slices.first()))
                         ? epochs.read()
                         : CompletableFuture.completedFuture(seen));
     }
 
-    private static boolean isAtEnd(Cursor at, Epochs.Seen seen) {
+    private static boolean isAtEnd(FeedCursor at, Epochs.Seen seen) {
         return !at.walks() && at.epoch() >= seen.open();
     }
 
     /** Reads until the page is full, nothing is left, or the number of reads is used up. Returns whether nothing is left. */
     private CompletableFuture<Boolean> fill(Page page, int reads) {
+        if (page.isWaiting) return moveForWalk(page.seen).thenApply(moved -> false);
         if (page.isFull() || reads == 0) return CompletableFuture.completedFuture(false);
         if (page.at.walks()) return readWalk(page).thenCompose(done -> fill(page, reads - 1));
         if (page.at.epoch() >= page.seen.open()) return advanceEpoch(page).thenApply(moved -> true);
         return readSlice(page).thenCompose(done -> fill(page, reads - 1));
     }
 
+    /**
+     * Leaves out the events of the epochs that follow the walk, which would deliver them again. The first last page must still have all that was
+     * acknowledged before the walk. So the walk waits at such an event until the epochs are closed that were open at its start.
+     */
     private CompletableFuture<Void> readWalk(Page page) {
         var at = page.at;
         var place = at.place() == Long.MIN_VALUE ? "" : Long.toString(at.place());
-        return walk.page(page.prefix, place, ENTITIES_MAX).thenCompose(found -> {
+        var lastEpoch = isReadOnly ? Long.MAX_VALUE : at.epoch() - 1;
+        var listed = hasMarks(page.seen.open(), at.epoch() + Epochs.OPEN).thenCompose(areOpen -> {
+            page.waitsForLater = areOpen;
+            return walk.page(page.prefix, place, ENTITIES_MAX);
+        });
+        return listed.thenCompose(found -> {
             var parts = new ArrayDeque<Part>();
             for (var extent : startingWith(at.entity(), found))
                 if (page.slices.contains(extent.entity()) && !at.hasDelivered(extent.entity()))
-                    parts.add(at.part(extent.entity(), 0, 1, Long.MAX_VALUE));
+                    parts.add(at.rest(Part.upTo(lastEpoch, extent.entity())));
             var next = found.next().isEmpty()
-                    ? Cursor.epoch(at.epoch(), page.slices.first())
+                    ? FeedCursor.epoch(at.epoch(), page.slices.first())
                     : at.at(Long.parseLong(found.next()));
             return readAll(page, parts, next);
         });
+    }
+
+    /** The next page tries again if the move fails, as it does when nodes contend for it. */
+    private CompletableFuture<Void> moveForWalk(Epochs.Seen seen) {
+        return epochs.move(seen)
+                .exceptionally(failure -> {
+                    if (Failures.cause(failure) instanceof UnauthorizedException) isReadOnly = true;
+                    return null;
+                })
+                .thenCompose(moved -> requests.host().after(Epochs.REFRESH.toMillis()));
     }
 
     /** Returns the entities from this one on, or all of them if it is not among them. */
@@ -209,27 +230,29 @@ public final class Feed {
     private CompletableFuture<Void> readSlice(Page page) {
         var at = page.at;
         return closed.read(at.epoch(), (int) at.place(), at.firstId()).thenCompose(marks -> {
+            var byEntity = marks.stream()
+                    .filter(mark -> mark.entity().startsWith(page.prefix))
+                    .collect(Collectors.groupingBy(Mark::entity, LinkedHashMap::new, Collectors.toList()));
             var parts = new ArrayDeque<Part>();
-            var last = "";
-            for (var mark : marks) {
-                // The first announcement of an entity in the epoch has its lowest revision.
-                if (!mark.entity().equals(last) && mark.entity().startsWith(page.prefix))
-                    parts.add(at.part(mark.entity(), mark.bucket(), mark.revision(), at.epoch()));
-                last = mark.entity();
-            }
-            return readAll(page, parts, marks.size() < ClosedEpochs.PAGE ? nextSlice(page) : at.behind(last));
+            for (var ofEntity : byEntity.values()) parts.add(at.rest(Part.of(ofEntity)));
+            return readAll(
+                    page,
+                    parts,
+                    marks.size() < ClosedEpochs.PAGE
+                            ? nextSlice(page)
+                            : at.behind(marks.get(marks.size() - 1).entity()));
         });
     }
 
-    private static Cursor nextSlice(Page page) {
+    private static FeedCursor nextSlice(Page page) {
         var slice = (int) page.at.place();
         return slice < page.slices.last()
-                ? Cursor.epoch(page.at.epoch(), slice + 1)
-                : Cursor.epoch(page.at.epoch() + 1, page.slices.first());
+                ? FeedCursor.epoch(page.at.epoch(), slice + 1)
+                : FeedCursor.epoch(page.at.epoch() + 1, page.slices.first());
     }
 
     /** Reads the parts in order, several at a time. The page then continues at {@code next}, unless it is full before. */
-    private CompletableFuture<Void> readAll(Page page, ArrayDeque<Part> parts, Cursor next) {
+    private CompletableFuture<Void> readAll(Page page, ArrayDeque<Part> parts, FeedCursor next) {
         if (page.isFull()) return CompletableFuture.completedFuture(null);
         if (parts.isEmpty()) {
             page.at = next;
@@ -257,7 +280,7 @@ public final class Feed {
         var seen = page.seen;
         return delay.findWaiting(seen, () -> hasMarks(seen.open(), seen.current()))
                 .thenCompose(found -> {
-                    if (found) return epochs.move(seen, settings.feedEpochsKept());
+                    if (found) return epochs.move(seen);
                     page.delayMillis = 0;
                     return CompletableFuture.<Void>completedFuture(null);
                 })
@@ -272,22 +295,26 @@ public final class Feed {
         private final Epochs.Seen seen;
         private final List<StoredEvent> events = new ArrayList<>();
         private final List<DamagedRecord> damaged = new ArrayList<>();
-        private Cursor at;
+        private FeedCursor at;
         private long bytes;
+        private boolean waitsForLater;
+        private boolean isWaiting;
         private volatile long delayMillis;
 
-        Page(Slices slices, String prefix, int max, Cursor at, Epochs.Seen seen) {
+        Page(Slices slices, String prefix, int max, FeedCursor at, Epochs.Seen seen) {
             this.slices = slices;
             this.prefix = prefix;
             this.max = max;
             // The cursor may be from a reader of more slices.
             var isOutside = !at.walks() && (at.place() < slices.first() || at.place() > slices.last());
-            this.at = isOutside ? Cursor.epoch(at.epoch() + (at.place() > slices.last() ? 1 : 0), slices.first()) : at;
+            this.at = isOutside
+                    ? FeedCursor.epoch(at.epoch() + (at.place() > slices.last() ? 1 : 0), slices.first())
+                    : at;
             this.seen = seen;
         }
 
         boolean isFull() {
-            return room() <= 0 || bytes > FeedPage.BYTES_MAX;
+            return isWaiting || room() <= 0 || bytes > FeedPage.BYTES_MAX;
         }
 
         int room() {
@@ -303,7 +330,10 @@ public final class Feed {
                 bytes += event.record().size();
             }
             if (!addBefore(Long.MAX_VALUE, damage, part)) return;
-            at = chunk.isWhole() ? at.behind(part.entity()) : at.within(part.entity(), chunk.bucket(), chunk.next());
+            isWaiting = at.walks() && waitsForLater && chunk.hasLater();
+            at = chunk.isWhole() && !isWaiting
+                    ? at.behind(part.entity())
+                    : at.within(part.entity(), chunk.bucket(), chunk.next());
         }
 
         /** Adds the damaged records before this revision. Returns false if some of them do not fit. */
@@ -324,82 +354,6 @@ public final class Feed {
 
         FeedPage toFeedPage(boolean isLast) {
             return new FeedPage(events, damaged, at.toString(), isLast, isLast ? delayMillis : 0);
-        }
-    }
-
-    /**
-     * The position of a reader in the feed.
-     *
-     * @param walks whether the reader still reads the histories of all entities
-     * @param epoch the current epoch, or the first one after the walk
-     * @param place the token after which the walk continues, or the slice of the epoch
-     * @param entity the current entity; empty before the first one
-     * @param bucket the entity's partition at which to continue
-     * @param next the entity's revision at which to continue; {@link Long#MAX_VALUE} if all its events were delivered
-     */
-    record Cursor(boolean walks, long epoch, long place, String entity, long bucket, long next) {
-        private static final int PARTS = 6;
-
-        static Cursor walk(long epoch) {
-            return new Cursor(true, epoch, Long.MIN_VALUE, "", 0, 0);
-        }
-
-        static Cursor epoch(long epoch, int slice) {
-            return new Cursor(false, epoch, slice, "", 0, 0);
-        }
-
-        static Cursor parse(String text) {
-            try {
-                var parts = text.split(":", PARTS);
-                if (parts.length == PARTS && (parts[0].equals("walk") || parts[0].equals("epoch")))
-                    return new Cursor(
-                            parts[0].equals("walk"),
-                            Long.parseLong(parts[1]),
-                            Long.parseLong(parts[2]),
-                            new String(Base64.getUrlDecoder().decode(parts[5]), StandardCharsets.UTF_8),
-                            Long.parseLong(parts[3]),
-                            Long.parseLong(parts[4]));
-            } catch (IllegalArgumentException wrong) {
-                throw new LostCursor(text, "it is not from a Cassandra feed");
-            }
-            throw new LostCursor(text, "it is not from a Cassandra feed");
-        }
-
-        /** Returns the position after this token. */
-        Cursor at(long token) {
-            return new Cursor(walks, epoch, token, "", 0, 0);
-        }
-
-        /** Returns the position after all events of this entity. */
-        Cursor behind(String id) {
-            return within(id, 0, Long.MAX_VALUE);
-        }
-
-        Cursor within(String id, long bucketToRead, long revision) {
-            return new Cursor(walks, epoch, place, id, bucketToRead, revision);
-        }
-
-        boolean hasDelivered(String id) {
-            return next == Long.MAX_VALUE && id.equals(entity);
-        }
-
-        /** Returns the lowest id that may have events left. */
-        String firstId() {
-            return next == Long.MAX_VALUE ? entity + Character.MIN_VALUE : entity;
-        }
-
-        /** Returns the part of an entity's history that remains to be read from this position. */
-        Part part(String id, long firstBucket, long from, long lastEpoch) {
-            return id.equals(entity) && next > from
-                    ? new Part(id, Math.max(bucket, firstBucket), next, lastEpoch)
-                    : new Part(id, firstBucket, from, lastEpoch);
-        }
-
-        /** Uses only ASCII, because cursors are sent in headers. */
-        @Override
-        public String toString() {
-            return (walks ? "walk" : "epoch") + ":" + epoch + ":" + place + ":" + bucket + ":" + next + ":"
-                    + Base64.getUrlEncoder().withoutPadding().encodeToString(entity.getBytes(StandardCharsets.UTF_8));
         }
     }
 }

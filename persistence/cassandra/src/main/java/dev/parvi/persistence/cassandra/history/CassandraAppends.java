@@ -3,6 +3,7 @@ package dev.parvi.persistence.cassandra.history;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
@@ -104,20 +105,8 @@ public final class CassandraAppends {
     private CompletableFuture<Optional<AppendResult>> compare(Append append, PartitionState tail) {
         return histories
                 .holds(append, tail)
-                .thenCompose(isStored -> isStored
-                        ? storedBefore(append, tail)
-                        : CompletableFuture.completedFuture(new Fenced(tail.head())))
-                .thenApply(Optional::of);
-    }
-
-    /** Handles an append that an earlier attempt has stored. Readers of the feed may have missed its announcement. */
-    private CompletableFuture<AppendResult> storedBefore(Append append, PartitionState tail) {
-        var first = append.expectedRevision() + 1;
-        return partitions
-                .holding(append.entity(), first, tail)
-                .thenCompose(partition -> announcements.confirm(append.entity(), first, partition.bucket(), 0))
-                .<AppendResult>thenApply(confirmed -> new Appended(append.lastRevision()))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(unresolved(append, unwrap(failure))));
+                .thenApply(isStored ->
+                        Optional.of(isStored ? new Appended(append.lastRevision()) : new Fenced(tail.head())));
     }
 
     /**
@@ -162,64 +151,61 @@ public final class CassandraAppends {
 
     /** Appends after this tail, which this store has recovered. */
     private CompletableFuture<Optional<AppendResult>> write(Append append, PartitionState tail) {
-        if (tail.exists() && !tail.isFull(settings)) return add(append, tail);
-        return begin(append, tail)
-                .thenCompose(after -> after.isPresent()
-                        ? confirm(append, after.get())
-                        : CompletableFuture.completedFuture(Optional.empty()));
+        var written = tail.exists() && !tail.isFull(settings) ? add(append, tail) : begin(append, tail);
+        return written.thenApply(
+                isStored -> isStored ? Optional.of(new Appended(append.lastRevision())) : Optional.empty());
     }
 
     /** Inserts the events without a condition. The append is acknowledged only after a check for fences. */
-    private CompletableFuture<Optional<AppendResult>> add(Append append, PartitionState tail) {
+    private CompletableFuture<Boolean> add(Append append, PartitionState tail) {
         return permit.check(append.entity())
-                .thenCompose(permitted -> announcements.announce(append.entity(), tail))
-                .thenCompose(epoch -> add(append, tail, epoch));
+                .thenCompose(
+                        permitted -> announcements.announce(append.entity(), tail, epoch -> tail.added(append, epoch)))
+                .thenCompose(after -> add(append, tail, after));
     }
 
-    private CompletableFuture<Optional<AppendResult>> add(Append append, PartitionState tail, long epoch) {
+    private CompletableFuture<Boolean> add(Append append, PartitionState tail, PartitionState after) {
         var entity = append.entity();
         var hold = fences.find(entity);
         // A reader of the feed may have taken over the entity meanwhile, with events that this append does not expect.
-        if (hold == null || hold.tail() != tail) return CompletableFuture.completedFuture(Optional.empty());
-        var after = tail.added(append, epoch);
-        return inDoubt(requests.send(cql.add(append, after))).thenCompose(added -> {
-            // Both reads must begin after the insert, but need not wait for each other.
-            var confirmed = confirm(append, after);
-            return fences.check()
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new Uncertain(failure)))
-                    .thenCompose(checked -> {
-                        if (!fences.move(entity, hold, after))
-                            throw new Uncertain(new NotServing("another node has taken over " + entity));
-                        partitions.remember(entity, after);
-                        return confirmed;
-                    });
-        });
+        if (hold == null || hold.tail() != tail) return withdraw(entity, after);
+        return inDoubt(requests.send(cql.add(append, after)))
+                .thenCompose(added -> confirm(entity, after, fences.check()))
+                .thenApply(confirmed -> {
+                    if (!fences.move(entity, hold, after))
+                        throw new Uncertain(new NotServing("another node has taken over " + entity));
+                    partitions.remember(entity, after);
+                    return true;
+                });
     }
 
     /** Makes the first append of a partition, after sealing the previous partition. */
-    private CompletableFuture<Optional<PartitionState>> begin(Append append, PartitionState tail) {
+    private CompletableFuture<Boolean> begin(Append append, PartitionState tail) {
         if (!tail.exists()) return agreeOn(append, tail);
         var sealed = tail.isSealed() ? CompletableFuture.completedFuture(true) : seal(append.entity(), tail);
         // Reads the partition again, because the next one must include all deletions up to the seal.
         return sealed.thenCompose(isSealed -> isSealed
                 ? partitions.at(append.entity(), tail.bucket()).thenCompose(last -> agreeOn(append, last.next()))
-                : CompletableFuture.completedFuture(Optional.empty()));
+                : CompletableFuture.completedFuture(false));
     }
 
-    private CompletableFuture<Optional<PartitionState>> agreeOn(Append append, PartitionState tail) {
-        return announcements.announce(append.entity(), tail).thenCompose(epoch -> agreeOn(append, tail, epoch));
+    private CompletableFuture<Boolean> agreeOn(Append append, PartitionState tail) {
+        return announcements
+                .announce(append.entity(), tail, epoch -> tail.afterConditionalWrite(append, epoch, fences.self()))
+                .thenCompose(after -> agreeOn(append, tail, after));
     }
 
-    private CompletableFuture<Optional<PartitionState>> agreeOn(Append append, PartitionState tail, long epoch) {
+    private CompletableFuture<Boolean> agreeOn(Append append, PartitionState tail, PartitionState after) {
         var entity = append.entity();
         var hold = fences.begin(entity);
-        var after = tail.afterConditionalWrite(append, epoch, fences.self());
         return inDoubt(conditionalWrites.agree(entity, tail, cql.append(append, tail, after)))
-                .thenApply(isCommitted -> {
-                    if (!isCommitted) return Optional.empty();
-                    fences.move(entity, hold, after);
-                    partitions.remember(entity, after);
-                    return Optional.of(after);
+                .thenCompose(isCommitted -> {
+                    if (!isCommitted) return withdraw(entity, after);
+                    return confirm(entity, after, Futures.done()).thenApply(confirmed -> {
+                        fences.move(entity, hold, after);
+                        partitions.remember(entity, after);
+                        return true;
+                    });
                 });
     }
 
@@ -229,11 +215,22 @@ public final class CassandraAppends {
         return inDoubt(conditionalWrites.agree(entity, tail, cql.agree(entity, tail, after)));
     }
 
-    /** Confirms the announcement of an append that is stored in this partition, under the partition's epoch. */
-    private CompletableFuture<Optional<AppendResult>> confirm(Append append, PartitionState tail) {
+    /**
+     * Confirms the announcement of a stored append, beside another read that had to begin after the write. An append that has missed its epoch is
+     * resolved like an append without a response, because the recovery announces it again.
+     */
+    private CompletableFuture<Void> confirm(String entity, PartitionState after, CompletableFuture<Void> otherRead) {
         return announcements
-                .confirm(append.entity(), append.expectedRevision() + 1, tail.bucket(), tail.epoch())
-                .thenApply(confirmed -> Optional.of(new Appended(append.lastRevision())));
+                .confirm(entity, after)
+                .thenAcceptBoth(otherRead, (isConfirmed, read) -> {
+                    if (!isConfirmed) throw new NotServing("the change feed may have passed the append to " + entity);
+                })
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new Uncertain(failure)));
+    }
+
+    private CompletableFuture<Boolean> withdraw(String entity, PartitionState after) {
+        announcements.withdraw(entity, after);
+        return CompletableFuture.completedFuture(false);
     }
 
     private void forget(String entity) {

@@ -3,7 +3,9 @@ package dev.parvi.persistence.cassandra.history;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.epochs.OwnWatermark;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +25,8 @@ public final class ConditionalWrites {
     private final Cql cql;
     private final Partitions partitions;
     private final Fences fences;
-    private final Announcements announcements;
+    private final LateAppends lateAppends;
+    private final OwnWatermark watermark;
     private final WritePermit permit;
 
     public ConditionalWrites(
@@ -31,14 +34,16 @@ public final class ConditionalWrites {
             Cql cql,
             Partitions partitions,
             Fences fences,
-            Announcements announcements,
+            LateAppends lateAppends,
+            OwnWatermark watermark,
             WritePermit permit) {
         this.permit = permit;
         this.requests = requests;
         this.cql = cql;
         this.partitions = partitions;
         this.fences = fences;
-        this.announcements = announcements;
+        this.lateAppends = lateAppends;
+        this.watermark = watermark;
     }
 
     /**
@@ -77,9 +82,18 @@ public final class ConditionalWrites {
         return fences.find(entity) != null;
     }
 
-    /** Returns the end of the history for readers, at least up to this revision, without events that may still be discarded. */
+    boolean hasAcknowledged(String entity, PartitionState tail) {
+        return fences.hasAcknowledged(entity, tail.bucket(), tail.term(), tail.head());
+    }
+
+    /** Returns the end of the history for readers, at least up to this revision, without events that may still be discarded or that the feed may lack. */
     public CompletableFuture<PartitionState> read(String entity, long revision) {
-        return partitions.reaching(entity, revision).thenCompose(tail -> read(entity, revision, tail, 1));
+        return partitions
+                .reaching(entity, revision)
+                .thenCompose(tail -> read(entity, revision, tail, 1))
+                .thenCompose(tail -> revision < tail.from() || hasAcknowledged(entity, tail)
+                        ? CompletableFuture.completedFuture(tail)
+                        : lateAppends.beforeRead(entity, tail).thenApply(inFeed -> tail));
     }
 
     private CompletableFuture<PartitionState> read(String entity, long revision, PartitionState tail, int tries) {
@@ -146,7 +160,8 @@ public final class ConditionalWrites {
             return CompletableFuture.failedFuture(new NotServing("other nodes write to " + entity + " continuously"));
         return partitions.fresh(entity).thenCompose(tail -> {
             // There are no plain appends to a missing or a sealed partition.
-            if (!tail.exists() || tail.isSealed()) return CompletableFuture.completedFuture(tail);
+            if (!tail.exists() || tail.isSealed())
+                return lateAppends.beforeLoad(entity, tail).thenApply(done -> tail);
             return takeOver(entity, tail)
                     .thenCompose(after -> after.isPresent()
                             ? CompletableFuture.completedFuture(after.get())
@@ -179,33 +194,20 @@ public final class ConditionalWrites {
     }
 
     /**
-     * Commits whether the last append is kept. Returns an empty result if another store was faster. An append that is kept is first
-     * announced again, because a feed may have read its epoch before the events existed.
+     * Commits whether the last append is kept. Returns an empty result if another store was faster. The feed must have a kept append first, because
+     * the write replaces the owner whose watermark could prove that.
      */
     private CompletableFuture<Optional<PartitionState>> decide(String entity, PartitionState tail, List<Row> added) {
-        if (added.isEmpty()) return decide(entity, tail, after(entity, tail, added), added);
-        return announcements
-                .announce(entity, tail)
-                .thenCompose(epoch -> decide(entity, tail, after(entity, tail.announcedIn(epoch), added), added))
-                .thenCompose(after -> after.isEmpty()
-                        ? CompletableFuture.completedFuture(after)
-                        : announcements
-                                .confirm(
-                                        entity,
-                                        tail.from(),
-                                        tail.bucket(),
-                                        after.get().epoch())
-                                .thenApply(confirmed -> after));
-    }
-
-    private CompletableFuture<Optional<PartitionState>> decide(
-            String entity, PartitionState tail, PartitionState after, List<Row> added) {
-        return requests.send(cql.repeat(entity, tail, after, added))
+        var after = after(entity, tail, added);
+        return (after.head() < tail.head() ? Futures.done() : lateAppends.beforeLoad(entity, tail))
+                .thenCompose(inFeed -> requests.send(cql.repeat(entity, tail, after, added)))
                 .thenApply(rows -> Requests.isApplied(rows) ? Optional.of(after) : Optional.empty());
     }
 
     private CompletableFuture<Void> raise(String entity, PartitionState tail) {
-        return fences.raise(entity, tail)
+        return watermark
+                .establish()
+                .thenCompose(established -> fences.raise(entity, tail))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new NotServing(
                         "Cassandra did not store the fence for " + entity + ": " + failure.getMessage(), failure)));
     }

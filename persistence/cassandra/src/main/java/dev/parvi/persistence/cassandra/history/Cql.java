@@ -80,8 +80,8 @@ public final class Cql {
                 "SELECT " + EVENT + " FROM " + event + PARTITION + " AND kind = 0 AND number >= ? AND number <= ?");
         findAdded = session.prepare("SELECT " + EVENT + ", plain, WRITETIME(record) AS time FROM " + event + PARTITION
                 + " AND kind = 0 AND number >= ? AND number <= ?");
-        findFeedEvents = session.prepare("SELECT " + EVENT + ", WRITETIME(record) AS time, head, turn, plain, sealed,"
-                + " deleted FROM " + event + PARTITION + " AND kind = 0 AND number >= ? LIMIT ?");
+        findFeedEvents = session.prepare("SELECT " + EVENT + ", WRITETIME(record) AS time, " + TAIL + " FROM " + event
+                + PARTITION + " AND kind = 0 AND number >= ? LIMIT ?");
         findKeys = session.prepare("SELECT revision FROM " + event + PARTITION + " AND kind = 1 AND number IN ?");
         deleteEvents = session.prepare("DELETE FROM " + event + PARTITION + " AND kind = 0 AND number <= ?");
         deleteKeys = session.prepare("DELETE FROM " + event + PARTITION + " AND kind = 1");
@@ -292,7 +292,7 @@ public final class Cql {
 
     /** Finds the events of the last append, with their write timestamps. */
     Statement<?> findAdded(String entity, PartitionState tail) {
-        return quorum(findAdded.bind(entity, tail.bucket(), tail.from(), tail.head()));
+        return quorum(findAdded.bind(entity, tail.lastBucket(), tail.from(), tail.head()));
     }
 
     /** Finds events of one partition from this revision on, with the state of the partition. */
@@ -350,8 +350,14 @@ public final class Cql {
         return plain == null ? row.getLong("head") : plain.head();
     }
 
+    /** Returns whether the event in the row belongs to the last append of its partition. */
+    public static boolean isLast(Row row) {
+        var plain = plain(row);
+        return row.getLong("number") >= (plain == null ? row.getLong("last_from") : plain.from());
+    }
+
     /** Returns the partition that a row of {@link #findTail} describes. */
-    static PartitionState tail(long bucket, Row row) {
+    public static PartitionState tail(long bucket, Row row) {
         var committed = new PartitionState.Draft();
         committed.bucket = bucket;
         committed.first = row.getLong("first");
@@ -361,7 +367,7 @@ public final class Cql {
         committed.deleted = row.getLong("deleted");
         committed.epoch = row.getLong("last_epoch");
         committed.from = row.isNull("last_from") ? committed.head + 1 : row.getLong("last_from");
-        committed.isAnnounced = false;
+
         committed.cas = new CasState(
                 row.isNull("head") ? null : row.getLong("head"),
                 term(row),

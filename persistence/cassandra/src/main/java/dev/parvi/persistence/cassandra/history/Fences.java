@@ -75,7 +75,7 @@ public final class Fences {
     }
 
     /** Returns the id of this store. A store that is reopened gets a new id. */
-    UUID self() {
+    public UUID self() {
         return self;
     }
 

@@ -111,8 +111,21 @@ public final class Histories {
                 .thenApply(done -> differs.isEmpty() && !expected.hasNext());
     }
 
-    /** Returns the events whose key has one of these hashes, newest first. */
-    public CompletableFuture<List<StoredEvent>> find(String entity, List<Long> keyHashes, PartitionState tail) {
+    /** Returns the events whose key has one of these hashes, newest first. Like any read, it shows the last append only when that is settled. */
+    public CompletableFuture<List<StoredEvent>> find(String entity, List<Long> keyHashes) {
+        return partitions
+                .reaching(entity, 0)
+                .thenCompose(tail -> find(entity, keyHashes, tail)
+                        .thenCompose(found -> found.isEmpty()
+                                        || found.get(0).revision() < tail.from()
+                                        || conditionalWrites.hasAcknowledged(entity, tail)
+                                ? CompletableFuture.completedFuture(found)
+                                : conditionalWrites
+                                        .read(entity, Long.MAX_VALUE)
+                                        .thenCompose(settled -> find(entity, keyHashes, settled))));
+    }
+
+    private CompletableFuture<List<StoredEvent>> find(String entity, List<Long> keyHashes, PartitionState tail) {
         var first = tail.deleted() == 0
                 ? CompletableFuture.completedFuture(0L)
                 : partitions.firstKept(entity, tail).thenApply(PartitionState::bucket);

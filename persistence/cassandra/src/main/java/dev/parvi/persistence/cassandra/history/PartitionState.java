@@ -2,6 +2,7 @@ package dev.parvi.persistence.cassandra.history;
 
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
+import dev.parvi.persistence.cassandra.epochs.AppendId;
 import java.util.UUID;
 
 /**
@@ -124,16 +125,8 @@ public final class PartitionState {
         after.isSealed = false;
         after.epoch = epoch;
         after.from = append.expectedRevision() + 1;
-        after.isAnnounced = true;
-        return after;
-    }
 
-    /** Returns the state after the last append was announced again in this epoch. */
-    PartitionState announcedIn(long laterEpoch) {
-        var after = new Draft(is);
-        after.epoch = laterEpoch;
-        after.isAnnounced = true;
-        return new PartitionState(after);
+        return after;
     }
 
     /** Returns the state after a conditional write by this store that changes the seal and the deletion mark, but no events. */
@@ -157,7 +150,7 @@ public final class PartitionState {
     PartitionState withoutLast() {
         var before = new Draft(is);
         before.head = is.from - 1;
-        before.isAnnounced = true;
+
         return new PartitionState(before);
     }
 
@@ -198,16 +191,18 @@ public final class PartitionState {
         return is.cas.isPlain() && is.from <= revision && revision <= is.head;
     }
 
-    /**
-     * Returns the first revision of the next announcement. Events from this revision on may not have been announced in a closed epoch yet.
-     */
-    long firstUnannounced() {
-        return is.isAnnounced ? is.head + 1 : is.from;
+    /** Returns whether the last write to the partition was an append. Only the first conditional write can be one. */
+    boolean endsWithAppend() {
+        return is.cas.isPlain() || term().number() == 1 && is.from == is.first && is.head >= is.first;
     }
 
-    /** Returns the partition that contains {@link #firstUnannounced}. An append is never split between two partitions. */
-    long unannouncedBucket() {
-        return firstUnannounced() < is.first ? is.bucket - 1 : is.bucket;
+    AppendId lastAppend(String entity) {
+        return new AppendId(is.cas.owner(), entity, is.bucket, term().number(), is.head, is.epoch);
+    }
+
+    /** Returns the partition that contains the last append. An append is never split between two partitions. */
+    long lastBucket() {
+        return is.from < is.first ? is.bucket - 1 : is.bucket;
     }
 
     boolean isFull(CassandraSettings settings) {
@@ -232,8 +227,6 @@ public final class PartitionState {
         long deleted;
         long epoch;
         long from = 1;
-        /** Whether the feed is certain to find the last append. */
-        boolean isAnnounced = true;
 
         CasState cas = CasState.NOTHING;
 
@@ -248,7 +241,7 @@ public final class PartitionState {
             deleted = before.deleted;
             epoch = before.epoch;
             from = before.from;
-            isAnnounced = before.isAnnounced;
+
             cas = before.cas;
         }
     }

@@ -4,7 +4,8 @@
  * <p>A lightweight transaction for every append would be safe and simple, but costs about ten times as much as a plain insert. Most appends
  * come from the one node that serves the entity. That node therefore takes over the entity with one transaction, and then inserts events
  * plainly. This page explains why two owners still never store the same revision, and why no acknowledged event is lost. {@code
- * WriteProtocolTest} checks the protocol in a model that runs the decisions of {@link dev.parvi.persistence.cassandra.history.PartitionState}.
+ * WriteProtocolTest} checks the protocol in a model that runs the decisions of {@link dev.parvi.persistence.cassandra.history.PartitionState}, and
+ * {@code StoreSimulationTest} runs the whole store on a simulated ring.
  *
  * <h2>Terms</h2>
  *
@@ -82,7 +83,7 @@
  * <h2>The change feed and snapshots</h2>
  *
  * <p>Before an append, {@code Announcements} announces the entity in {@linkplain dev.parvi.persistence.cassandra.epochs an epoch} of the change
- * feed. Snapshots are plain writes, because the loss of a snapshot costs only time.
+ * feed, and {@code LateAppends} does so again if its writer has failed. Snapshots are plain writes, because the loss of a snapshot costs only time.
  */
 @NullMarked
 package dev.parvi.persistence.cassandra.history;

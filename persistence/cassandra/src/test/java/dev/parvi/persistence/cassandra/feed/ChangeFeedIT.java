@@ -11,6 +11,7 @@ import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.EventStore.LostCursor;
@@ -99,7 +100,7 @@ final class ChangeFeedIT {
             faults.holdsEpochReads = true;
             OneNode.moveEpoch(keyspace(), 1, 100);
             // Makes this store read the new epoch.
-            get(store.feedEnd());
+            get(store.recentCursor());
             new StoreClient(store).append("cause", 0, "w", "one");
 
             var effect = behind.append(appendOf("effect", 0, "w", "one"));
@@ -112,12 +113,12 @@ final class ChangeFeedIT {
         }
     }
 
-    /** A new owner announces the last append again, and must not take it out of the epoch that has its effects. */
+    /** A new owner writes the last append again, and must not take it out of the epoch that has its effects. */
     @Test
     void a_cause_stays_before_its_effect_when_its_entity_is_taken_over() {
         try (var owner = OneNode.openFast(url);
                 var store = OneNode.openFast(url)) {
-            cursor = get(store.feedEnd());
+            cursor = get(store.recentCursor());
             new StoreClient(owner).append("cause", 0, "w", "one");
             new StoreClient(owner).append("cause", 1, "w", "two");
             new StoreClient(owner).append("effect", 0, "w", "one");
@@ -136,7 +137,7 @@ final class ChangeFeedIT {
         var faults = new Faults();
         try (var store = faults.open(url)) {
             var slice = new Slices(Slices.of("a/1"), Slices.of("a/1"));
-            var start = get(store.feedEnd());
+            var start = get(store.recentCursor());
             new StoreClient(store).append("a/1", 0, "w", "one");
             new StoreClient(store).append("b/1", 0, "w", "one");
             OneNode.moveEpoch(keyspace(), Epochs.OPEN + 1, 100);
@@ -160,7 +161,7 @@ final class ChangeFeedIT {
     @Test
     void a_reader_loses_its_cursor_if_announcements_are_deleted_after_its_last_page() {
         try (var store = OneNode.open(url)) {
-            var start = get(store.feedEnd());
+            var start = get(store.recentCursor());
             new StoreClient(store).append("a/1", 0, "w", "one");
             OneNode.moveEpoch(keyspace(), Epochs.OPEN + 1, 100);
             var page = get(store.feed(Slices.ALL, "", start, 100));
@@ -187,7 +188,7 @@ final class ChangeFeedIT {
                     return real.executeAsync(request);
                 }),
                 new Clocks(nanos::get, System::currentTimeMillis))) {
-            var start = get(store.feedEnd());
+            var start = get(store.recentCursor());
             new StoreClient(store).append("a/1", 0, "w", "one");
             nanos.addAndGet(Epochs.LENGTH.toNanos());
 
@@ -246,7 +247,7 @@ final class ChangeFeedIT {
     }
 
     @Test
-    void an_event_without_an_announcement_appears_with_the_next_one() {
+    void an_event_that_has_missed_its_epoch_appears_when_it_is_read() {
         var faults = new Faults();
         try (var slow = faults.open(url, "cassandra.resolve-timeout = 8s", "cassandra.request-timeout = 7s");
                 var store = OneNode.openFast(url)) {
@@ -254,10 +255,10 @@ final class ChangeFeedIT {
             faults.isLastRequest = true;
             var late = slow.append(appendOf("late", 0, "w", "late"));
             letEpochsPass(store, faults);
-            assertThat(failureOf(late)).hasMessageContaining("change feed");
+            assertThat(failureOf(late)).isInstanceOf(OutcomeUnknown.class);
             await().atMost(TIMEOUT).ignoreExceptions().until(() -> new StoreClient(store).head("late") == 1);
-            new StoreClient(store).append("late", 1, "v", "next");
             awaitDelivered(store, "late 1");
+            new StoreClient(store).append("late", 1, "v", "next");
             awaitDelivered(store, "late 2");
             assertThat(delivered).containsSubsequence("late 1", "late 2");
         }
@@ -270,6 +271,7 @@ final class ChangeFeedIT {
             for (var revision : List.of(2, 3, 4, 6))
                 OneNode.execute("UPDATE " + keyspace() + ".event SET checksum = 0 WHERE entity = 'a' AND bucket = 0"
                         + " AND kind = 0 AND number = " + revision + " AND revision = 0 IF EXISTS");
+            get(store.awaitFeed());
             for (var max : List.of(1, 2, 3, 100)) {
                 var damaged = new ArrayList<Long>();
                 var events = new ArrayList<Long>();
@@ -290,7 +292,7 @@ final class ChangeFeedIT {
     void a_cursor_whose_announcements_were_deleted_is_lost() {
         try (var store = OneNode.openFast(url)) {
             new StoreClient(store).append("a", 0, "w", "one");
-            var end = get(store.feedEnd());
+            var end = get(store.recentCursor());
             OneNode.moveEpoch(keyspace(), 100, 10);
             assertThat(failureOf(store.feed(Slices.ALL, "", end, 10)))
                     .isInstanceOf(LostCursor.class)

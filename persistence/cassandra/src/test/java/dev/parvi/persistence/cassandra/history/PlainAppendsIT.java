@@ -40,11 +40,11 @@ final class PlainAppendsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Executor THREADS = Executors.newCachedThreadPool();
     private static final String READ_LAST_APPEND = "key, plain, WRITETIME(record)";
-    private static final String READ_OF_FEED = "WRITETIME(record) AS time, head, turn";
+    private static final String READ_OF_FEED = "WRITETIME(record) AS time, head, first";
     private static final long TIME_OF_THIRD = (1L << 20) + 3;
 
     private final String url = OneNode.emptyUrl(getClass());
-    /** Without duplicates: a feed may deliver the events of its initial walk again. */
+    /** Without duplicates: these tests skip epochs, so the feed may deliver recent events again. */
     private final Set<String> delivered = new LinkedHashSet<>();
 
     private String cursor = "";
@@ -112,6 +112,7 @@ final class PlainAppendsIT {
     void an_event_that_a_feed_has_returned_is_not_discarded() {
         try (var old = OneNode.open(url)) {
             var epoch = addTwoAndHalfOfTheThird(old);
+            moveEpoch();
             Runnable read = () -> {
                 add(epoch, "three");
                 follow(old);
@@ -249,6 +250,7 @@ final class PlainAppendsIT {
         try (var old = OneNode.open(url);
                 var reader = openInterrupted(request, waitUntilGivenUp)) {
             var epoch = addTwoAndHalfOfTheThird(old);
+            moveEpoch();
             Runnable read = () -> {
                 add(epoch, "stale");
                 isRead.completeAsync(

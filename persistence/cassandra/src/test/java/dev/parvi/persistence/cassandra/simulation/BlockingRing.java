@@ -1,13 +1,17 @@
 package dev.parvi.persistence.cassandra.simulation;
 
+import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;
 import dev.parvi.persistence.TimerStore;
+import dev.parvi.persistence.cassandra.FailingWriter;
 import dev.parvi.testkit.simulation.EventLoop;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** A ring for tests that block. Each call of a store runs the simulation until the call has its result. */
@@ -19,26 +23,39 @@ final class BlockingRing {
     final SimulatedRing ring = new SimulatedRing(loop);
     private final RingStores stores;
 
+    /** Fair, because some tests read without a pause until another thread has written. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+
     BlockingRing(int partitionEvents) {
         stores = RingStores.withPartitionsOf(partitionEvents);
     }
 
     EventStore open() {
-        return open(new RingClient(loop));
+        return blocking(EventStore.class, stores.open(ring, new RingClient(loop)));
     }
 
-    synchronized EventStore open(RingClient client) {
-        return blocking(EventStore.class, stores.open(ring, client));
+    /** Lets the appends of a failing process land after the action. */
+    void failDuring(List<Append> appends, Runnable meanwhile) {
+        var failing = new FailingWriter();
+        loop.await(failing.send(stores.open(ring, new RingClient(loop), failing), appends))
+                .join();
+        meanwhile.run();
+        loop.await(failing.land()).join();
     }
 
     private <T> T blocking(Class<T> type, T target) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(),
-                new Class<?>[] {type},
-                (self, method, arguments) -> call(target, method, arguments)));
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
+                    lock.lock();
+                    try {
+                        return call(target, method, arguments);
+                    } finally {
+                        lock.unlock();
+                    }
+                }));
     }
 
-    private synchronized @Nullable Object call(Object target, Method method, Object[] arguments)
+    private @Nullable Object call(Object target, Method method, Object[] arguments)
             throws ReflectiveOperationException {
         if (method.getName().equals("feed")) loop.sleep(POLL_MILLIS);
         var result = method.invoke(target, arguments);

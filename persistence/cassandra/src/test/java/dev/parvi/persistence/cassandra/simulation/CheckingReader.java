@@ -21,8 +21,8 @@ final class CheckingReader {
     private final Set<Place> mustNotRepeat = new HashSet<>();
     private final boolean mayRepeat;
     private List<Place> old = List.of();
-    private List<Place> acknowledgedAtStart = List.of();
-    private Set<String> begunAtStart = Set.of();
+    private Set<String> storedAtStart = Set.of();
+    private List<Place> beforeWalk = List.of();
     private boolean hasCuts;
     private String cursor = "";
 
@@ -33,12 +33,14 @@ final class CheckingReader {
         this.pageMax = loop.oneOf(2, 100, 100);
     }
 
-    /** @param oldEvents the events that the reader must not get */
-    void startAt(String end, List<Place> oldEvents) {
+    /**
+     * @param oldEvents the events that the reader must not get
+     * @param stored the writers of the appends that have landed. The reader must get all others
+     */
+    void startAt(String end, List<Place> oldEvents, Set<String> stored) {
         cursor = end;
         old = oldEvents;
-        acknowledgedAtStart = ledger.acknowledged();
-        begunAtStart = ledger.writers();
+        storedAtStart = stored;
         hasCuts = true;
     }
 
@@ -49,14 +51,17 @@ final class CheckingReader {
 
     CompletableFuture<Void> readToEnd(EventStore store) {
         var from = cursor;
+        var before = ledger.acknowledged();
         return store.feed(Slices.ALL, "", from, pageMax).thenCompose(page -> {
             // The reader has moved to another node meanwhile.
             if (!cursor.equals(from)) return Futures.done();
             if (!page.damaged().isEmpty()) loop.fail("the feed reports damage: " + page.damaged());
             page.events().forEach(this::receive);
             cursor = page.next();
+            if (from.isEmpty()) beforeWalk = before;
             if (!page.isLast()) return readToEnd(store);
             if (hasCuts) requireCut();
+            else if (!mayRepeat) requireAll(beforeWalk);
             return Futures.done();
         });
     }
@@ -85,13 +90,9 @@ final class CheckingReader {
     }
 
     private boolean lacks(Place place) {
-        if (delivered.contains(place) || ledger.mayBeDeleted(place) || acknowledgedAtStart.contains(place))
-            return false;
-        if (begunAtStart.isEmpty()) return true;
+        if (delivered.contains(place) || ledger.mayBeDeleted(place)) return false;
         var attempt = ledger.attemptAt(place);
-        // An append that was under way at the start may be before it, unless it is acknowledged later.
-        return attempt != null
-                && (!begunAtStart.contains(attempt.append().writer())
-                        || ledger.acknowledged().contains(place));
+        return storedAtStart.isEmpty()
+                || attempt != null && !storedAtStart.contains(attempt.append().writer());
     }
 }

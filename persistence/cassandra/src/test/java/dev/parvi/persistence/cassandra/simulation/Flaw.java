@@ -42,6 +42,6 @@ public enum Flaw {
     }
 
     CompletableFuture<String> endOf(EventStore store) {
-        return store.feedEnd();
+        return this == END_BEFORE_OPEN_EPOCHS ? store.recentCursor() : store.feedEnd();
     }
 }

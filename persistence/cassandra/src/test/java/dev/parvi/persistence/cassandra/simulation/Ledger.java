@@ -131,9 +131,4 @@ final class Ledger {
     Attempt attemptAt(Place place) {
         return shown.get(place);
     }
-
-    /** Returns the writers of the appends that have begun. */
-    Set<String> writers() {
-        return Set.copyOf(attempts.keySet());
-    }
 }

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra.simulation;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /** Opens the real store on a simulated ring, with the clock and the scheduler of a simulated process. */
@@ -44,7 +46,11 @@ public final class RingStores {
     }
 
     public EventStore open(SimulatedRing ring, RingClient client) {
-        var session = new RingSession(ring, client, settings.requestTimeout()).asDriver();
+        return open(ring, client, session -> session);
+    }
+
+    EventStore open(SimulatedRing ring, RingClient client, UnaryOperator<CqlSession> faults) {
+        var session = faults.apply(new RingSession(ring, client, settings.requestTimeout()).asDriver());
         return InterceptedStore.on(session, common, settings, new Host(ring, client));
     }
 

@@ -1,14 +1,17 @@
 package dev.parvi.persistence.cassandra.simulation;
 
 import dev.parvi.entity.util.Futures;
+import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.testkit.simulation.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +72,7 @@ final class StoreRun {
     private void serve() {
         if (loop.chance(80)) {
             var first = new CheckingReader(loop, ledger, hasFaults);
-            first.startAt(await(flaw.endOf(nodes.get(0).store())), List.of());
+            first.startAt(await(flaw.endOf(nodes.get(0).store())), List.of(), Set.of());
             readers.add(first);
         }
         poll();
@@ -91,7 +94,8 @@ final class StoreRun {
     private void act(StoreUser any, String entity) {
         if (!nodes.contains(owners.get(entity)) || loop.chance(20)) {
             owners.put(entity, any);
-            if (!hasFaults || loop.chance(50)) any.unload(entity);
+            if (loop.chance(15)) any.presumeNew(entity);
+            else if (!hasFaults || loop.chance(50)) any.unload(entity);
         }
         var owner = owners.get(entity);
         switch (loop.below(12)) {
@@ -158,8 +162,15 @@ final class StoreRun {
         var old = isFaulty ? List.<Ledger.Place>of() : ledger.acknowledged();
         var start = isPolling && loop.chance(50)
                 ? Futures.done()
-                : flaw.endOf(node.store()).thenAccept(end -> reader.startAt(end, old));
+                : flaw.endOf(node.store()).thenAccept(end -> reader.startAt(end, old, landed()));
         return start.thenRun(() -> readers.add(reader));
+    }
+
+    private Set<String> landed() {
+        return entities.stream()
+                .flatMap(entity -> ring.peekEvents(entity, 1).values().stream())
+                .map(StoredEvent::writer)
+                .collect(Collectors.toSet());
     }
 
     private void poll() {
@@ -204,6 +215,7 @@ final class StoreRun {
         if (loop.chance(50)) List.copyOf(nodes).forEach(this::restart);
         insist(this::addReader);
         for (var entity : entities) {
+            if (loop.chance(30)) insist(node -> node.append(entity, isIndexed));
             insist(node -> node.load(entity)
                     .thenCompose(head -> loop.chance(50) ? node.append(entity, isIndexed) : Futures.done()));
             insist(node -> node.read(entity));

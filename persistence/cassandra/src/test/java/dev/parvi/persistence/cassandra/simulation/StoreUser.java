@@ -54,6 +54,11 @@ final class StoreUser extends RingClient {
         loaded.remove(entity);
     }
 
+    /** The next append is sent without a load, as the first append of a process is. */
+    void presumeNew(String entity) {
+        loaded.put(entity, 0L);
+    }
+
     /** The node may have lost the entity without knowing it. */
     CompletableFuture<Void> append(String entity, boolean isIndexed) {
         var known = loaded.remove(entity);

@@ -113,7 +113,7 @@ public final class StoreCommand {
     @Command(
             name = "redeliver",
             description =
-                    "Lets consumers get the events that they may have missed after a move of PostgreSQL, which parvi verify lists.",
+                    "Lets consumers get the events that they may have missed under an earlier release, which parvi verify lists.",
             sortOptions = false,
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",

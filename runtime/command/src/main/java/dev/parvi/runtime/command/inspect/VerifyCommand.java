@@ -120,7 +120,7 @@ public final class VerifyCommand extends TransferCommand {
                         new Finding(
                                 log,
                                 revision,
-                                "may have been missed by consumers after a move of the database: run parvi store redeliver"),
+                                "may have been missed by consumers under an earlier release: run parvi store redeliver"),
                         progress);
         });
         return report(totals, findings.get() == damaged ? "damaged record" : "problem", 0, progress);

@@ -1,0 +1,122 @@
+package dev.parvi.persistence.cassandra.history;
+
+import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
+import dev.parvi.core.logs.DataKind;
+import dev.parvi.entity.NotServing;
+import dev.parvi.entity.util.BoundedMaps;
+import dev.parvi.entity.util.Failures;
+import dev.parvi.entity.util.Futures;
+import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.epochs.AppendId;
+import dev.parvi.persistence.cassandra.epochs.Epochs;
+import dev.parvi.persistence.cassandra.epochs.FeedCql;
+import dev.parvi.persistence.cassandra.epochs.Watermarks;
+import java.util.Collections;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Ensures that the change feed has the last append of a partition before anyone is shown it. Its writer may have failed, and the append may have
+ * landed after readers passed its epoch. It is announced again unless the store has a proof that the feed finds it. Thread-safe.
+ */
+public final class LateAppends {
+    private static final int TRIES_MAX = 5;
+    private static final int PROVEN_MAX = 10_000;
+
+    private final Requests requests;
+    private final FeedCql cql;
+    private final Epochs epochs;
+    private final Watermarks watermarks;
+    private final Partitions partitions;
+
+    /**
+     * The appends whose proof has needed reads, because all consumers ask for the same ones. An open epoch is not remembered: if the feed delivered
+     * an event without a stored proof, a load could repeat it months later.
+     */
+    private final Set<AppendId> proven =
+            Collections.synchronizedSet(Collections.newSetFromMap(BoundedMaps.lastAdded(PROVEN_MAX)));
+
+    public LateAppends(Requests requests, FeedCql cql, Epochs epochs, Watermarks watermarks, Partitions partitions) {
+        this.requests = requests;
+        this.cql = cql;
+        this.epochs = epochs;
+        this.watermarks = watermarks;
+        this.partitions = partitions;
+    }
+
+    /** For a store that will own the entity. The last append must be committed, or have been found at a quorum. */
+    CompletableFuture<Void> beforeLoad(String entity, PartitionState tail) {
+        return ensure(entity, tail, true);
+    }
+
+    /**
+     * For a reader. It leaves the appends of earlier releases alone, which have no proof: one pass over the store would repeat an event of each
+     * entity. A role that may only read leaves the announcement to the nodes.
+     */
+    public CompletableFuture<Void> beforeRead(String entity, PartitionState tail) {
+        if (!tail.endsWithAppend()) return Futures.done();
+        return ensure(entity, tail, false)
+                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof UnauthorizedException
+                        ? Futures.done()
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Returns whether readers of the feed need the last append. None reads the logs that belong to one store, such as the roster. */
+    static boolean isNeeded(String entity, PartitionState tail) {
+        return tail.lastCount() > 0
+                && tail.head() > tail.deleted()
+                && DataKind.of(entity).copy() == DataKind.Copy.ENTRIES;
+    }
+
+    private CompletableFuture<Void> ensure(String entity, PartitionState tail, boolean isLoad) {
+        if (!isNeeded(entity, tail)) return Futures.done();
+        var append = tail.lastAppend(entity);
+        // No watermark need have reached an open epoch, so a cached one is then not read again.
+        var found = epochs.recent()
+                .thenCompose(seen -> watermarks.reaching(
+                        append.owner(),
+                        !tail.endsWithAppend() || seen.finds(append.epoch()) || proven.contains(append)
+                                ? 0
+                                : append.epoch()));
+        return found.thenCompose(known -> {
+            // An owner with a watermark has ensured the last append before any other write of its own.
+            boolean isSettled = known.map(watermark -> !tail.endsWithAppend() || watermark.covers(append.epoch()))
+                    .orElse(!isLoad);
+            if (isSettled || proven.contains(append)) return Futures.done();
+            return epochs.read()
+                    .thenCompose(seen -> seen.finds(append.epoch())
+                            ? Futures.done()
+                            : announceUnlessProven(append, tail, seen, 1).thenRun(() -> proven.add(append)));
+        });
+    }
+
+    /** The epoch was read before the proofs are. If this process pauses after them, its announcement therefore repeats nothing in a later epoch. */
+    private CompletableFuture<Void> announceUnlessProven(
+            AppendId append, PartitionState tail, Epochs.Seen seen, int tries) {
+        if (tries > TRIES_MAX)
+            return CompletableFuture.failedFuture(
+                    new NotServing("Cassandra is too slow to announce " + append.entity() + " in the change feed"));
+        return isProven(append, tail)
+                .thenCompose(isProven -> isProven
+                        ? Futures.done()
+                        : requests.send(cql.markAgain(seen.current(), append.entity(), tail.from(), tail.lastBucket()))
+                                .thenCompose(marked -> epochs.read())
+                                .thenCompose(later -> later.finds(seen.current())
+                                        ? watermarks.noteAnnounced(append)
+                                        : announceUnlessProven(append, tail, later, tries + 1)));
+    }
+
+    private CompletableFuture<Boolean> isProven(AppendId append, PartitionState tail) {
+        return watermarks.reaching(append.owner(), append.epoch()).thenCompose(current -> {
+            var passed = current.filter(watermark -> watermark.epoch() >= append.epoch());
+            if (passed.isPresent() && passed.get().covers(append.epoch()))
+                return CompletableFuture.completedFuture(true);
+            return watermarks
+                    .noteOn(append)
+                    .thenCompose(note -> note == Watermarks.Note.ANNOUNCED
+                                    || note == Watermarks.Note.NONE && passed.isPresent()
+                            ? CompletableFuture.completedFuture(true)
+                            : partitions.at(append.entity(), tail.bucket()).thenApply(now -> now.isNewerThan(tail)));
+        });
+    }
+}

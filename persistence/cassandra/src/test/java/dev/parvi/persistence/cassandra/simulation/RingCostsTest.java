@@ -1,0 +1,57 @@
+package dev.parvi.persistence.cassandra.simulation;
+
+import static dev.parvi.persistence.StoreClient.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.parvi.persistence.StoreClient;
+import dev.parvi.persistence.cassandra.epochs.Epochs;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Counts the statements that watermarks take. */
+final class RingCostsTest {
+    private final BlockingRing simulated = new BlockingRing(50_000);
+    private final SimulatedRing ring = simulated.ring;
+
+    @Test
+    void the_loads_after_a_restart_share_one_read_of_the_watermark_and_announce_nothing() {
+        try (var earlier = simulated.open()) {
+            for (var n = 0; n < 200; n++) new StoreClient(earlier).append("a/" + n % 100, n / 100, "w", "event");
+        }
+        var store = simulated.open();
+        ring.countsByKind().clear();
+
+        for (var n = 0; n < 100; n++) assertThat(get(store.recover("a/" + n))).isEqualTo(2);
+
+        assertThat(count("FROM parvi.meta")).isOne();
+        assertThat(count("parvi.feed_mark")).isZero();
+        assertThat(count("parvi.event") + count("number, entities")).isEqualTo(100 * 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 100})
+    void a_node_stores_its_watermark_once_in_each_epoch_however_many_nodes_there_are(int nodes) {
+        for (var n = 0; n < nodes; n++) new StoreClient(simulated.open()).append("a/" + n, 0, "w", "event");
+        ring.countsByKind().clear();
+        ring.countsByPartition().clear();
+
+        get(simulated.open().awaitFeed());
+        simulated.loop.sleep(60_000);
+
+        var epochs = count("UPDATE parvi.feed_epoch");
+        assertThat(epochs).isEqualTo(Epochs.OPEN + 1);
+        assertThat(count("UPDATE parvi.meta")).isEqualTo(nodes * epochs);
+        ring.countsByPartition().forEach((partition, statements) -> {
+            if (partition.table().equals("meta")) assertThat(statements).isEqualTo(epochs);
+        });
+    }
+
+    private long count(String text) {
+        return ring.countsByKind().entrySet().stream()
+                .filter(kind -> kind.getKey().contains(text))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+}
