@@ -197,7 +197,7 @@ public final class Backup implements ContinuousCopy {
         return PAUSE;
     }
 
-    /** Checks the files that the newest cut needs, and deletes and merges old ones. For a writer that does not run long enough to do that between its cuts. */
+    /** Checks the files that the newest cut needs, deletes and merges old ones, and copies a base that is due. For a writer that does not run long enough to do that between its cuts. */
     public Backup catchUp() {
         try {
             check(first -> {
@@ -206,6 +206,8 @@ public final class Backup implements ContinuousCopy {
             });
             var end = clock.instant().plus(CATCH_UP_MAX);
             while (clock.instant().isBefore(end) && (upkeep.deleteNext() || upkeep.mergeGroup())) continue;
+            if (base().getLast() > 0 && needsBase()) beginBase();
+            while (base().getContinues() && reader.isListing()) reader.listPage();
         } catch (TransferFailure failure) {
             throw afterPruning(failure);
         }
@@ -289,15 +291,23 @@ public final class Backup implements ContinuousCopy {
             finish(cut);
         }
         reader.onStored(cut);
-        if (base().getLast() > 0 && needsBase()) {
-            state.addBasesBuilder().setFirst(state.getNumber() + 1).setContinues(true);
-            reader.listAgain();
-        }
+        if (base().getLast() > 0 && needsBase()) beginBase();
         return Instant.ofEpochMilli(cut.getEarliestMillis());
     }
 
+    /** Begins a base that is copied between the cuts. */
+    private void beginBase() {
+        if (reader.mayLackEvents())
+            log().info(
+                            "The backup in {} takes a new base, because the feed of an earlier release may have lacked events",
+                            files.place());
+        state.addBasesBuilder().setFirst(state.getNumber() + 1).setContinues(true);
+        reader.listAgain();
+    }
+
     private boolean needsBase() {
-        return clock.millis() - base().getTimeMillis() >= keep.toMillis() / 2
+        return reader.mayLackEvents()
+                || clock.millis() - base().getTimeMillis() >= keep.toMillis() / 2
                 || state.getNumber() - base().getLast() > FILES_MAX + base().getBytes() / BASE_BYTES_A_FILE;
     }
 

@@ -68,8 +68,10 @@ public final class StoreReader implements AutoCloseable {
 
     /** Returns the checkpoint of a new copy. Its feed begins before its listing, so that nothing falls between them. */
     public static ExportCheckpoint start(EventStore store, String prefix) {
+        var cursor = StoreRetries.get(store::recentCursor);
         return ExportCheckpoint.newBuilder()
-                .setFeedCursor(StoreRetries.get(store::recentCursor))
+                .setFeedCursor(cursor)
+                .setCompleteCursor(cursor)
                 .setListingsLeft(prefix.isEmpty() ? 1 : 2)
                 .build();
     }
@@ -87,9 +89,18 @@ public final class StoreReader implements AutoCloseable {
         return checkpoint.getListingsLeft() > 0;
     }
 
+    /** Returns whether an earlier release has read a part of the feed since the last listing began. Only its delayed feed could lack events. */
+    public boolean mayLackEvents() {
+        return !store.isFeedPrompt() && !checkpoint.getCompleteCursor().equals(checkpoint.getFeedCursor());
+    }
+
     /** Lists the whole store again. The later blocks then need no earlier one. */
     public void listAgain() {
-        checkpoint = checkpoint.toBuilder().setListingsLeft(1).clearCursor().build();
+        checkpoint = checkpoint.toBuilder()
+                .setListingsLeft(1)
+                .clearCursor()
+                .setCompleteCursor(checkpoint.getFeedCursor())
+                .build();
         progress = new ProgressReader(store, out, clock, workers);
         changes = new ChangeBlocks(store, out);
         catalog = null;
@@ -172,6 +183,7 @@ public final class StoreReader implements AutoCloseable {
                     .filter(event -> CopiedLogs.isCopied(event.entity(), prefix))
                     .toList();
             var next = at.toBuilder().setFeedCursor(page.next());
+            if (!mayLackEvents()) next.setCompleteCursor(page.next());
             if (!events.isEmpty()) {
                 changes.write(events);
                 var last = events.get(events.size() - 1);
