@@ -69,13 +69,7 @@ class PublicApiTest {
             "persistence.DamagedRecord");
 
     /** The offered top-level classes that are newer than the baseline. */
-    private static final List<String> ADDED = List.of(
-            "entity.Limit",
-            "entity.RetryAfter",
-            "process.Awaitable",
-            "process.First",
-            "process.StepOutcome",
-            "process.Task");
+    private static final List<String> ADDED = List.of();
 
     /** Classes of the engine that releases have offered, or that generated code extends. They are compared, but the Javadoc hides them. */
     private static final List<String> RELEASED_ENGINE = List.of(
@@ -98,12 +92,6 @@ class PublicApiTest {
             "entity.OutcomeRecords",
             "entity.OwnEvents",
             "spring.StoppedApplication");
-
-    /** Only Parvi has called these methods. Their classes are offered because generated code extends them. */
-    private static final String REMOVED_METHODS = String.join(
-            ";",
-            "dev.parvi.process.DurableProcess#rehearse(dev.parvi.protobuf.ProcessState,dev.parvi.process.ProcessHost)",
-            "dev.parvi.process.ProcessEntity#describe(dev.parvi.protobuf.ProcessCall)");
 
     private static final Predicate<String> IS_OFFERED =
             anyOf(OFFERED).and(anyOf(INTERNAL).negate());
@@ -238,7 +226,6 @@ class PublicApiTest {
         options.setOutputOnlyModifications(true);
         // Applications provide Spring, so it is not on this class path.
         options.addIgnoreMissingClassRegularExpression("org\\.springframework\\..*");
-        options.addExcludeFromArgument(Optional.of(REMOVED_METHODS), false);
         var comparison = JarArchiveComparatorOptions.of(options);
         // Existing implementations override the new default.
         comparison.addOverrideCompatibilityChange(new OverrideCompatibilityChange(

@@ -17,12 +17,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -44,11 +46,19 @@ class ReleasedDataIT {
     /** Marks an answer that is given once a stored timer has fired. */
     private static final String AFTER_TIMER = "eventually";
 
-    /** In the data of f717678, {@code wire/waiting} waits for its approval at least until then. */
-    private static final Instant WIRE_WAITS_UNTIL = Instant.parse("2026-12-31T22:00:00Z");
+    /** For each release with wires, a time shortly before its first wire started. */
+    private static final Map<String, Instant> WIRES_STARTED = Map.of(
+            "f717678", Instant.parse("2026-12-30T22:00:00Z"),
+            "d641824", Instant.parse("2027-01-01T04:00:00Z"));
 
-    /** From then on, a node may remove the wires that have ended in that data. */
-    private static final Instant WIRES_KEPT_UNTIL = Instant.parse("2027-03-30T22:00:00Z");
+    /** How long {@code wire/waiting} waits for its approval. */
+    private static final Duration WIRE_WAITS = Duration.ofDays(1);
+
+    /** After this time, a node may remove a wire that has ended. */
+    private static final Duration WIRES_KEPT = Duration.ofDays(90);
+
+    /** An archive with the sample's jar as the release built it, a data folder, and the requests that the provider had received. */
+    private static final String SUBSCRIPTIONS = "subscriptions.tar.gz";
 
     @TempDir
     Path folder;
@@ -56,7 +66,7 @@ class ReleasedDataIT {
     /** After a restore, new events have other revisions, and lists wait for their indexes. */
     private boolean isRestored;
 
-    private boolean hasWires;
+    private Optional<Instant> wiresStarted = Optional.empty();
 
     @ParameterizedTest
     @MethodSource("archivesOfEachChange")
@@ -73,7 +83,7 @@ class ReleasedDataIT {
 
     private void check(Path archive, boolean withCopies) throws Exception {
         unpack(archive);
-        hasWires = archive.startsWith(RELEASED.resolve("f717678"));
+        wiresStarted = Optional.ofNullable(WIRES_STARTED.get(releaseOf(archive)));
         switch (storeOf(archive)) {
             case SQLITE -> {
                 open(this::requireWorking);
@@ -154,6 +164,32 @@ class ReleasedDataIT {
         }
     }
 
+    /**
+     * When the node was killed, two subscriptions were in a later run, five charges were at the provider, and fifteen waited for its limit.
+     * Each subscription has received the signal to pause, so none is charged again on a later date.
+     */
+    @Test
+    void subscriptions_continue_and_charge_each_card_under_one_key() throws Exception {
+        unpack(RELEASED.resolve("d641824").resolve(SUBSCRIPTIONS));
+        var cards = new ArrayList<>(List.of("good", "bad"));
+        for (var n = 0; n < 20; n++) cards.add("slow" + n);
+        try (var provider = new CardProvider(folder.resolve("ledger.json"))) {
+            open(
+                    node -> {
+                        var api = NodeApi.of(node);
+                        for (var card : cards)
+                            eventually()
+                                    .untilAsserted(() -> assertThat(api.get("/subscription/" + card)
+                                                    .toString())
+                                            .contains("PAUSED"));
+                    },
+                    "--entities=" + folder.resolve("entities"),
+                    "--set=provider.url=" + provider.url());
+
+            assertThat(provider.chargedCards()).containsExactlyInAnyOrderElementsOf(cards);
+        }
+    }
+
     /** A consumer that started over by itself would now pay a transfer that was refused before its payer had the money. */
     private void resetStoppedConsumers(TestNode node, UnaryOperator<String> position) throws IOException {
         var api = NodeApi.of(node);
@@ -174,15 +210,17 @@ class ReleasedDataIT {
 
     static List<Path> archives() throws IOException {
         try (var files = Files.walk(RELEASED)) {
-            return files.filter(Files::isRegularFile).sorted().toList();
+            return files.filter(file -> Files.isRegularFile(file) && !file.endsWith(SUBSCRIPTIONS))
+                    .sorted()
+                    .toList();
         }
     }
 
-    /** The long test opens the others: f717678 has the tables of 9e712a5, and all its kinds of records. */
+    /** The long test opens the others: d641824 has the tables of these two releases, and SQLite covers their kinds of records. */
     static Stream<Path> archivesOfEachChange() throws IOException {
         return archives().stream()
-                .filter(archive ->
-                        storeOf(archive) == TestStore.SQLITE || !archive.startsWith(RELEASED.resolve("9e712a5")));
+                .filter(archive -> storeOf(archive) == TestStore.SQLITE
+                        || !List.of("9e712a5", "f717678").contains(releaseOf(archive)));
     }
 
     static Stream<Path> archivesOfServers() throws IOException {
@@ -191,7 +229,12 @@ class ReleasedDataIT {
                 .filter(archive -> !archive.toString().matches(".*/(bdc2bb7|ea1f349)/.*")); // These had no backups.
     }
 
+    private static String releaseOf(Path archive) {
+        return RELEASED.relativize(archive).getName(0).toString();
+    }
+
     private static TestStore storeOf(Path archive) {
+        if (archive.endsWith(SUBSCRIPTIONS)) return TestStore.SQLITE;
         return TestStore.valueOf(
                 archive.getFileName().toString().replace(".tar.gz", "").toUpperCase(Locale.ROOT));
     }
@@ -249,16 +292,16 @@ class ReleasedDataIT {
         api.awaitIdleConsumers();
         assertThat(List.of(api.balance("from-new"), api.balance("to-new"))).containsExactly(30L, 70L);
         assertThat(differences(node, row -> true)).isEmpty();
-        if (hasWires) requireEndsOfWires(node);
+        if (wiresStarted.isPresent()) requireEndsOfWires(node);
     }
 
     /** The expected answers have the money of the wires that were in a turn. One more waits for its approval. */
-    private static void requireEndsOfWires(TestNode node) throws IOException {
+    private void requireEndsOfWires(TestNode node) throws IOException {
         var api = NodeApi.of(node);
         TestNode.send("POST", node.url() + "/wire/waiting/approve", "{}");
         var outcome = eventually()
                 .until(() -> api.get("/wire/waiting").at("/result/outcome").asText(), text -> !text.isEmpty());
-        if (Instant.now().isBefore(WIRE_WAITS_UNTIL)) assertThat(outcome).isEqualTo("COMPLETED");
+        if (!areWiresOlderThan(WIRE_WAITS)) assertThat(outcome).isEqualTo("COMPLETED");
         assertThat(List.of(outcome, api.balance("wirer"), api.balance("approved")))
                 .isIn(List.of("COMPLETED", 299_970L, 200_000L), List.of("EXPIRED", 499_970L, 0L));
         eventually()
@@ -266,9 +309,15 @@ class ReleasedDataIT {
                         .isEmpty());
     }
 
-    private static boolean isRemovedWire(HttpResponse<String> answer) {
+    private boolean areWiresOlderThan(Duration age) {
+        return wiresStarted
+                .filter(start -> Instant.now().isAfter(start.plus(age)))
+                .isPresent();
+    }
+
+    private boolean isRemovedWire(HttpResponse<String> answer) {
         return answer.uri().getPath().startsWith("/wire/")
-                && Instant.now().isAfter(WIRES_KEPT_UNTIL)
+                && areWiresOlderThan(WIRES_KEPT)
                 && answer.body().contains("has ended, and was removed");
     }
 
