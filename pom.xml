@@ -669,7 +669,7 @@
       </activation>
       <properties>
         <unit.tests>!long</unit.tests>
-        <integration.tests>!long</integration.tests>
+        <integration.tests>!long &amp; !benchmark</integration.tests>
         <servers.phase>pre-integration-test</servers.phase>
       </properties>
     </profile>

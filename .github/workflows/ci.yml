@@ -14,32 +14,74 @@ permissions:
 
 jobs:
   test:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 90 || 360 }}
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
         jdk: [17, 25]
     env:
-      SCRIPT: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && '.ci/run' || '.ci/long' }}
       # The runner's own JDKs share a folder, where tests find the other one: Cassandra needs 17, and one test 25.
       JAVA_HOME: /usr/lib/jvm/temurin-${{ matrix.jdk }}-jdk-amd64
     steps:
       - uses: actions/checkout@v5
         with:
-          # The long tests build the last release.
-          fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
       # As root, because tests cut networks, mount disks and limit processors.
       - name: Test
-        run: sudo --preserve-env --set-home env "PATH=$JAVA_HOME/bin:$PATH" "$SCRIPT"
+        run: sudo --preserve-env --set-home env "PATH=$JAVA_HOME/bin:$PATH" .ci/run
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
           name: reports-jdk-${{ matrix.jdk }}
+          path: "**/target/*-reports"
+
+  long-parts:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: .ci/long --list | jq -Rnr '[inputs | split(" ")[0]] | unique | "names=\(tojson)"' >>"$GITHUB_OUTPUT"
+
+  long:
+    needs: long-parts
+    runs-on: ubuntu-24.04
+    # A part has 30 minutes. The rest is for downloads, and for tests that fail by their time limits.
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.long-parts.outputs.names) }}
+        jdk: [17, 25]
+    env:
+      JAVA_HOME: /usr/lib/jvm/temurin-${{ matrix.jdk }}-jdk-amd64
+      PART: ${{ matrix.part }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Some parts build earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Test
+        run: sudo --preserve-env --set-home env "PATH=$JAVA_HOME/bin:$PATH" .ci/long --part "$PART"
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: reports-${{ matrix.part }}-jdk-${{ matrix.jdk }}
           path: "**/target/*-reports"
 
   # The test command of the README, as a user other than root.

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Runs the whole benchmark for as short as possible. Tests that it produces results, not their values. */
-@Tag("long")
+@Tag("benchmark")
 class BenchIT {
     @TempDir
     Path folder;

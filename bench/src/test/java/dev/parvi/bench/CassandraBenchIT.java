@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests that every kind of write to a real Cassandra is measured, not its speed. */
-@Tag("long")
+@Tag("benchmark")
 class CassandraBenchIT {
     @TempDir
     Path folder;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-@Tag("long")
+@Tag("benchmark")
 @Timeout(TEST_SECONDS_MAX)
 class ClusterBenchIT {
     @TempDir

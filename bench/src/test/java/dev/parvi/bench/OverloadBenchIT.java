@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests that a node with a low request limit refuses excess requests and still serves the others. */
-@Tag("long")
+@Tag("benchmark")
 class OverloadBenchIT {
     private static final Pattern ROW = Pattern.compile(
             "\"goodput per s\":([0-9.]+).*?\"refused per s\":([0-9.]+).*?\"broken connections\":([0-9.]+)");

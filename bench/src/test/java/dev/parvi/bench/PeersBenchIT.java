@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests that all products that are installed accept the requests. Does not compare them. */
-@Tag("long")
+@Tag("benchmark")
 @Timeout(TEST_SECONDS_MAX)
 class PeersBenchIT {
     @Test

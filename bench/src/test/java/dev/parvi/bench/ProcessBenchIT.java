@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests that each load is measured, not its speed. The lists of its classes are in a folder, and the classes on the node's class path. */
-@Tag("long")
+@Tag("benchmark")
 @Timeout(TEST_SECONDS_MAX)
 class ProcessBenchIT {
     @Test

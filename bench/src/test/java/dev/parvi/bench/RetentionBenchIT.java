@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests that each load is measured, not its speed. */
-@Tag("long")
+@Tag("benchmark")
 @Timeout(TEST_SECONDS_MAX)
 class RetentionBenchIT {
     @Test

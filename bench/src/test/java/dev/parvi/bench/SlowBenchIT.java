@@ -18,7 +18,7 @@ import picocli.CommandLine;
  * Tests that slow clients do not lock out others, even if there are more of them than allowed connections, and that they do so with a
  * default Pekko HTTP server.
  */
-@Tag("long")
+@Tag("benchmark")
 class SlowBenchIT {
     private static final Pattern ROW =
             Pattern.compile("\"name\":\"([^\"]*)\".*?\"p99 ms\":([0-9.]+).*?\"failed\":([0-9.]+)");
