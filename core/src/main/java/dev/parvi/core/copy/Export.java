@@ -94,6 +94,9 @@ public final class Export {
     private Totals run(ExportFile.Writer out, ExportCheckpoint from) {
         try (var claim = CopyClaim.ofExport(store, host);
                 var reader = new StoreReader(store, prefix, out::write, progress, host, claim, from)) {
+            if (reader.mayLackEvents())
+                throw new LostCursor(
+                        from.getFeedCursor(), "an earlier release has begun it, whose feed could lack events");
             while (true) {
                 out.write(ExportBlock.newBuilder()
                         .setCheckpoint(reader.checkpoint())

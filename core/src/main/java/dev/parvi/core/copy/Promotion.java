@@ -94,6 +94,7 @@ public final class Promotion {
     /** After a failure, the primary still serves, so the store is a standby again. */
     private void catchUp(Standby standby) {
         try {
+            while (standby.isListing()) standby.advance();
             for (var round = 1; ; round++) {
                 var begunNanos = clock.nanos();
                 standby.repeatPositions();

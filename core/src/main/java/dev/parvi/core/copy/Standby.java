@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class Standby implements ContinuousCopy {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
+    /** How long a repeated listing goes on before each cut. */
+    private static final long LISTING_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final CopyHost clock;
     private final EventStore target;
     private final StoreWriter writer;
     private final StoreReader reader;
@@ -31,9 +35,12 @@ public final class Standby implements ContinuousCopy {
 
     /** Continues to follow. Throws {@link TransferFailure} if the target is not a standby of this source. */
     public Standby(EventStore source, EventStore target, Progress progress, CopyHost clock) {
+        this.clock = clock;
         this.target = target;
         this.role = RoleChanges.read(target);
         requireStandbyOf(RoleChanges.ofSource(source), role);
+        // Positions must pass the events that the crash of an earlier follower repeats in a delayed feed.
+        if (!target.isFeedPrompt()) StoreRetries.get(target::feedEnd);
         this.writer = new StoreWriter(target, "", true, clock);
         this.purges = new PurgeCopy(source, target, clock);
         var id = role.role().getId();
@@ -45,6 +52,7 @@ public final class Standby implements ContinuousCopy {
                 copies -> {});
         this.reader = new StoreReader(
                 source, "", this::write, progress, clock, claim, role.role().getCheckpoint());
+        if (reader.mayLackEvents()) reader.listAgain();
     }
 
     /**
@@ -100,7 +108,7 @@ public final class Standby implements ContinuousCopy {
 
     @Override
     public Optional<Instant> advance() {
-        if (reader.isListing()) {
+        if (reader.isListing() && !role.role().hasCut()) {
             reader.listPage();
             writer.drain();
             role = RoleChanges.store(target, role, role.role().toBuilder().setCheckpoint(reader.checkpoint()));
@@ -114,6 +122,11 @@ public final class Standby implements ContinuousCopy {
         if (feedAdvanced.isDone()) feedAdvanced = target.awaitFeed();
         claim.renew();
         return Optional.of(Instant.ofEpochMilli(cut.getEarliestMillis()));
+    }
+
+    /** Returns whether histories remain to be copied. A standby that may lack events copies them again, between its cuts. */
+    boolean isListing() {
+        return reader.isListing();
     }
 
     /** Makes the next cut contain all positions. */
@@ -131,6 +144,8 @@ public final class Standby implements ContinuousCopy {
         apply(target, role.role(), writer, isExact);
         var next = new Spool(target);
         spool = next;
+        var begunNanos = clock.nanos();
+        while (reader.isListing() && clock.nanos() - begunNanos < LISTING_NANOS) reader.listPage();
         var cut = readCut();
         if (cut.hasCatalog()) next.write(ExportBlock.newBuilder().setCut(cut).build());
         var reached =

@@ -226,7 +226,8 @@ public final class StoreWriter implements AutoCloseable {
         if (catalog != null && isCopy && prefix.isEmpty()) StoredCatalog.replace(target, catalog);
         else if (catalog != null) StoredCatalog.add(target, catalog);
         catalog = null;
-        if (isExact && progress.hasPending()) StoreRetries.get(target::awaitFeed);
+        // Unlike awaitFeed, this also passes the events that the crash of an earlier attempt repeats.
+        if (isExact && progress.hasPending()) StoreRetries.get(target::feedEnd);
         progress.flush();
     }
 
