@@ -11,6 +11,7 @@ import dev.parvi.persistence.EventLog.Fenced;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The part of the conformance suite in which several processes use one store, and its feed must have each event exactly once. */
@@ -126,6 +127,28 @@ public abstract class SharedFeedConformance {
             drain(store, reader);
             assertThat(reader.delivered()).extracting(StoredEvent::writer).containsExactly("new");
         }
+    }
+
+    @Test
+    void entities_that_are_created_between_two_pages_repeat_no_event() {
+        try (var store = open()) {
+            create(store, 0, 150);
+            get(store.awaitFeed());
+            var reader = FeedReader.from(store, "", 100);
+            reader.next();
+            create(store, 150, 180);
+
+            drain(store, reader);
+            assertThat(reader.events()).isEqualTo(180);
+            assertThat(reader.repeated()).isEmpty();
+        }
+    }
+
+    private static void create(EventStore store, int from, int to) {
+        IntStream.range(from, to)
+                .mapToObj(n -> store.append(appendOf("a/" + n, 0, "w", "1")))
+                .toList()
+                .forEach(StoreClient::get);
     }
 
     private static void fill(EventStore store) {

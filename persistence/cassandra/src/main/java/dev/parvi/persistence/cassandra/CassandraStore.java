@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.entity.KeySpelling;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EntityListing.EntityPage;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;
@@ -34,6 +35,7 @@ import dev.parvi.persistence.cassandra.history.CassandraAppends;
 import dev.parvi.persistence.cassandra.history.ConditionalWrites;
 import dev.parvi.persistence.cassandra.history.Cql;
 import dev.parvi.persistence.cassandra.history.Deletions;
+import dev.parvi.persistence.cassandra.history.EarlierAppends;
 import dev.parvi.persistence.cassandra.history.Fences;
 import dev.parvi.persistence.cassandra.history.Histories;
 import dev.parvi.persistence.cassandra.history.LateAppends;
@@ -112,8 +114,9 @@ final class CassandraStore implements EventStore {
         this.watermark = new OwnWatermark(requests, watermarkCql, epochs, watermarks, fences.self());
         host.every("store-epochs", Epochs.REFRESH, () -> epochs.read().thenCompose(watermark::advance));
         var announcements = new Announcements(requests, feedCql, epochs, watermark);
-        var lateAppends = new LateAppends(requests, feedCql, epochs, watermarks, partitions);
-        this.missedAppends = new MissedAppends(requests, cql, feedCql, epochs, watermarks, partitions, lateAppends);
+        var earlierAppends = new EarlierAppends(requests, cql, feedCql, epochs);
+        var lateAppends = new LateAppends(requests, feedCql, epochs, watermarks, partitions, earlierAppends);
+        this.missedAppends = new MissedAppends(earlierAppends, watermarks, partitions, lateAppends);
         this.conditionalWrites =
                 new ConditionalWrites(requests, cql, partitions, fences, lateAppends, watermark, permit);
         this.histories = new Histories(name, requests, cql, partitions, conditionalWrites, readers);
@@ -123,6 +126,10 @@ final class CassandraStore implements EventStore {
                 new EntityFeedReader(name, requests, cql, partitions, histories, conditionalWrites, lateAppends);
         this.feed = new Feed(requests, feedCql, epochs, walk, entityReader);
         this.feedEnd = new FeedEnd(feed, epochs, watermarks);
+        host.every(
+                "store-watermarks",
+                FeedEnd.CHECKED_EVERY,
+                () -> watermark.isEstablished() ? feedEnd.readBeforeExpiry(settings.feedEpochsKept()) : Futures.done());
         var appends = new CassandraAppends(
                 requests, cql, partitions, histories, conditionalWrites, fences, announcements, settings, permit);
         var schema = new CassandraSchema(session, keyspace, settings);

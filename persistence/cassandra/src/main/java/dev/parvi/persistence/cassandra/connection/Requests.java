@@ -13,6 +13,7 @@ import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.servererrors.BootstrappingException;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.servererrors.ReadFailureException;
+import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
@@ -301,6 +302,12 @@ public final class Requests implements AutoCloseable {
         /** Returns whether the cluster has responded at all. A refusal is a response. */
         static boolean isAnswer(Throwable failure) {
             return failure instanceof QueryValidationException;
+        }
+
+        /** Returns whether the role may only read. Cassandra throws the same exception while it cannot read the permissions. */
+        public static boolean isReadOnly(Throwable failure) {
+            return Failures.cause(failure) instanceof UnauthorizedException refused
+                    && String.valueOf(refused.getMessage()).contains("has no MODIFY permission");
         }
 
         /** Returns whether a retry may help: no node responded, or a node responded that could not reach the others. */

@@ -64,6 +64,12 @@ public final class FeedCql {
         return quorum(addMark.bind(epoch, Slices.of(entity), entity, revision, bucket, epoch));
     }
 
+    /** Announces an append of an earlier release, which the feed has probably delivered. */
+    public Statement<?> markEarlier(long epoch, AppendId append, long revision, long bucket) {
+        return quorum(addMark.bind(
+                epoch, Slices.of(append.entity()), append.entity(), revision, bucket, epoch + append.epoch() + 1));
+    }
+
     /** Announces events that are stored under an earlier epoch. */
     public Statement<?> markAgain(long epoch, String entity, long revision, long bucket) {
         return quorum(repeatMark.bind(epoch, Slices.of(entity), entity, revision, bucket));

@@ -5,8 +5,15 @@ import com.datastax.oss.driver.api.core.cql.Row;
 /**
  * The announcement that an entity has events from a revision on.
  *
+ * <p>Its write timestamp says which events of earlier epochs it covers too:
+ *
+ * <ul>
+ *   <li>The number of its epoch: none. It precedes an append, and if that is fenced, its revision belongs to an old event.
+ *   <li>That number, plus the epoch of an append of an earlier release, plus 1: that append, but not for readers that have begun after it.
+ *   <li>The time of a clock: all. It repeats a late append, or is from an earlier release.
+ * </ul>
+ *
  * @param bucket the partition at which to begin
- * @param timestamp the number of the epoch if it precedes an append, and otherwise the microseconds of a clock
  */
 public record Mark(long epoch, String entity, long revision, long bucket, long timestamp) {
     public static Mark of(Row row) {
@@ -18,11 +25,13 @@ public record Mark(long epoch, String entity, long revision, long bucket, long t
                 row.getLong("time"));
     }
 
-    /**
-     * Returns whether it also covers events that are stored under earlier epochs, as all announcements of earlier releases do. The announcement of
-     * an append must not: if the append is fenced, its revision is that of an old event.
-     */
-    public boolean repeats() {
-        return timestamp != epoch;
+    /** Returns whether it covers events of earlier epochs for a reader that has begun at this epoch. */
+    public boolean repeatsFor(long readerStart) {
+        return timestamp > epoch + readerStart;
+    }
+
+    /** Returns whether the timestamp is in the microseconds of a clock. */
+    public boolean hasTime() {
+        return timestamp > Watermark.FINAL;
     }
 }

@@ -45,9 +45,14 @@ public final class OwnWatermark {
         this.writes = new SingleFlight<>(this::write, requests.host().timer());
     }
 
+    /** Returns false for a store that has only read so far. */
+    public boolean isEstablished() {
+        return storedEpoch != NOT_STORED;
+    }
+
     /** Completes when this store may become an owner. Without a watermark, it would seem to be of an earlier release. */
     public CompletableFuture<Void> establish() {
-        return storedEpoch != NOT_STORED ? Futures.done() : epochs.read().thenCompose(this::store);
+        return isEstablished() ? Futures.done() : epochs.read().thenCompose(this::store);
     }
 
     /**
@@ -81,7 +86,7 @@ public final class OwnWatermark {
 
     /** Follows the regular read of the epoch. A store that has never written stores no watermark. */
     public CompletableFuture<Void> advance(Epochs.Seen seen) {
-        if (storedEpoch == NOT_STORED) return Futures.done();
+        if (!isEstablished()) return Futures.done();
         if (claim(seen.current()) > storedEpoch) return writes.ask();
         return hasAppendsIn(seen.current()) ? epochs.moveIfOld(seen) : Futures.done();
     }
@@ -89,7 +94,7 @@ public final class OwnWatermark {
     /** Stores the final watermark, and refuses further appends. */
     public CompletableFuture<Void> close() {
         claim(Watermark.FINAL + 1);
-        return storedEpoch == NOT_STORED || storedEpoch == Watermark.FINAL ? Futures.done() : writes.ask();
+        return !isEstablished() || storedEpoch == Watermark.FINAL ? Futures.done() : writes.ask();
     }
 
     private synchronized boolean hasAppendsIn(long epoch) {

@@ -151,10 +151,10 @@ public final class EntityFeedReader {
         }
 
         /** Returns what these announcements of one entity cover. */
-        static Part of(List<Mark> marks) {
+        static Part of(List<Mark> marks, long readerStart) {
             var first = Collections.min(marks, Comparator.comparingLong(Mark::revision));
             var repeated = marks.stream()
-                    .filter(Mark::repeats)
+                    .filter(mark -> mark.repeatsFor(readerStart))
                     .mapToLong(Mark::revision)
                     .min();
             var epochs = marks.stream().mapToLong(Mark::epoch).summaryStatistics();

@@ -1,7 +1,5 @@
 package dev.parvi.persistence.cassandra.feed;
 
-import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
-import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.DamagedRecord;
 import dev.parvi.persistence.EntityListing.EntityExtent;
 import dev.parvi.persistence.EntityListing.EntityPage;
@@ -10,6 +8,7 @@ import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.epochs.FeedCql;
 import dev.parvi.persistence.cassandra.epochs.Mark;
@@ -18,8 +17,11 @@ import dev.parvi.persistence.cassandra.feed.EntityFeedReader.Part;
 import dev.parvi.persistence.cassandra.history.RingWalk;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -123,17 +125,17 @@ public final class Feed {
             var unread =
                     LongStream.rangeClosed(first, seen.current() + 1).boxed().toList();
             return requests.sendForAll(cql.findMarksOf(entity, unread))
-                    .thenCompose(rows -> firstOf(rows.stream().map(Mark::of).toList()));
+                    .thenCompose(rows -> firstOf(rows.stream().map(Mark::of).toList(), at.start()));
         });
     }
 
     /** Callers know of a new event, which has an announcement. Any other announcement may be that of a fenced append, so the events decide then. */
-    private CompletableFuture<Long> firstOf(List<Mark> marks) {
+    private CompletableFuture<Long> firstOf(List<Mark> marks, long start) {
         if (marks.size() <= 1)
             return CompletableFuture.completedFuture(
                     marks.isEmpty() ? 0L : marks.get(0).revision());
         return entityReader
-                .readChunk(Part.of(marks), 1)
+                .readChunk(Part.of(marks, start), 1)
                 .thenApply(chunk -> chunk.events().isEmpty() || !chunk.damaged().isEmpty()
                         ? 0L
                         : chunk.events().get(0).revision());
@@ -166,8 +168,7 @@ public final class Feed {
         return epochs.recent()
                 .thenCompose(seen -> cursor.isEmpty()
                                 || FeedCursor.parse(cursor).epoch() >= seen.open()
-                                        && !FeedCursor.parse(cursor)
-                                                .equals(FeedCursor.epoch(seen.open(), slices.first()))
+                                        && !FeedCursor.parse(cursor).isAt(seen.open(), slices.first())
                         ? epochs.read()
                         : CompletableFuture.completedFuture(seen));
     }
@@ -195,7 +196,7 @@ public final class Feed {
         var lastEpoch = isReadOnly ? Long.MAX_VALUE : at.epoch() - 1;
         var listed = hasMarks(page.seen.open(), at.epoch() + Epochs.OPEN).thenCompose(areOpen -> {
             page.waitsForLater = areOpen;
-            return walk.page(page.prefix, place, ENTITIES_MAX);
+            return walk.page(page.prefix, place, ENTITIES_MAX, page.tokens::put);
         });
         return listed.thenCompose(found -> {
             var parts = new ArrayDeque<Part>();
@@ -203,7 +204,7 @@ public final class Feed {
                 if (page.slices.contains(extent.entity()) && !at.hasDelivered(extent.entity()))
                     parts.add(at.rest(Part.upTo(lastEpoch, extent.entity())));
             var next = found.next().isEmpty()
-                    ? FeedCursor.epoch(at.epoch(), page.slices.first())
+                    ? at.in(at.epoch(), page.slices.first())
                     : at.at(Long.parseLong(found.next()));
             return readAll(page, parts, next);
         });
@@ -213,7 +214,7 @@ public final class Feed {
     private CompletableFuture<Void> moveForWalk(Epochs.Seen seen) {
         return epochs.move(seen)
                 .exceptionally(failure -> {
-                    if (Failures.cause(failure) instanceof UnauthorizedException) isReadOnly = true;
+                    if (RequestFailure.isReadOnly(failure)) isReadOnly = true;
                     return null;
                 })
                 .thenCompose(moved -> requests.host().after(Epochs.REFRESH.toMillis()));
@@ -234,7 +235,7 @@ public final class Feed {
                     .filter(mark -> mark.entity().startsWith(page.prefix))
                     .collect(Collectors.groupingBy(Mark::entity, LinkedHashMap::new, Collectors.toList()));
             var parts = new ArrayDeque<Part>();
-            for (var ofEntity : byEntity.values()) parts.add(at.rest(Part.of(ofEntity)));
+            for (var ofEntity : byEntity.values()) parts.add(at.rest(Part.of(ofEntity, at.start())));
             return readAll(
                     page,
                     parts,
@@ -247,8 +248,8 @@ public final class Feed {
     private static FeedCursor nextSlice(Page page) {
         var slice = (int) page.at.place();
         return slice < page.slices.last()
-                ? FeedCursor.epoch(page.at.epoch(), slice + 1)
-                : FeedCursor.epoch(page.at.epoch() + 1, page.slices.first());
+                ? page.at.in(page.at.epoch(), slice + 1)
+                : page.at.in(page.at.epoch() + 1, page.slices.first());
     }
 
     /** Reads the parts in order, several at a time. The page then continues at {@code next}, unless it is full before. */
@@ -295,6 +296,7 @@ public final class Feed {
         private final Epochs.Seen seen;
         private final List<StoredEvent> events = new ArrayList<>();
         private final List<DamagedRecord> damaged = new ArrayList<>();
+        private final Map<String, Long> tokens = new HashMap<>();
         private FeedCursor at;
         private long bytes;
         private boolean waitsForLater;
@@ -307,9 +309,7 @@ public final class Feed {
             this.max = max;
             // The cursor may be from a reader of more slices.
             var isOutside = !at.walks() && (at.place() < slices.first() || at.place() > slices.last());
-            this.at = isOutside
-                    ? FeedCursor.epoch(at.epoch() + (at.place() > slices.last() ? 1 : 0), slices.first())
-                    : at;
+            this.at = isOutside ? at.in(at.epoch() + (at.place() > slices.last() ? 1 : 0), slices.first()) : at;
             this.seen = seen;
         }
 
@@ -323,6 +323,8 @@ public final class Feed {
 
         /** Adds as much of the chunk as fits. */
         void add(Part part, FeedChunk chunk) {
+            // The next listing begins with this entity. New entities could push it out of one that begins earlier.
+            if (at.walks()) at = at.at(Objects.requireNonNull(tokens.get(part.entity())) - 1);
             var damage = new ArrayDeque<>(chunk.damaged());
             for (var event : chunk.events()) {
                 if (!addBefore(event.revision(), damage, part) || isCut(part, event.revision())) return;

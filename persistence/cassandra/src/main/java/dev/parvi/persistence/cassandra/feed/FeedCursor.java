@@ -14,16 +14,21 @@ import java.util.Base64;
  * @param entity the current entity; empty before the first one
  * @param bucket the entity's partition at which to continue
  * @param next the entity's revision at which to continue; {@link Long#MAX_VALUE} if all its events were delivered
+ * @param start the epoch at which the reader has begun, if that was the end of the feed, and otherwise 0
  */
-record FeedCursor(boolean walks, long epoch, long place, String entity, long bucket, long next) {
+record FeedCursor(boolean walks, long epoch, long place, String entity, long bucket, long next, long start) {
     private static final int PARTS = 6;
 
     static FeedCursor walk(long epoch) {
-        return new FeedCursor(true, epoch, Long.MIN_VALUE, "", 0, 0);
+        return new FeedCursor(true, epoch, Long.MIN_VALUE, "", 0, 0, 0);
     }
 
     static FeedCursor epoch(long epoch, int slice) {
-        return new FeedCursor(false, epoch, slice, "", 0, 0);
+        return new FeedCursor(false, epoch, slice, "", 0, 0, 0);
+    }
+
+    static FeedCursor end(long epoch) {
+        return new FeedCursor(false, epoch, 0, "", 0, 0, epoch);
     }
 
     static FeedCursor parse(String text) {
@@ -35,17 +40,27 @@ record FeedCursor(boolean walks, long epoch, long place, String entity, long buc
                         Long.parseLong(parts[1]),
                         Long.parseLong(parts[2]),
                         new String(Base64.getUrlDecoder().decode(parts[5]), StandardCharsets.UTF_8),
-                        Long.parseLong(parts[3]),
-                        Long.parseLong(parts[4]));
+                        Math.max(0, Long.parseLong(parts[3])),
+                        Long.parseLong(parts[4]),
+                        Math.max(0, -Long.parseLong(parts[3])));
         } catch (IllegalArgumentException wrong) {
             throw new LostCursor(text, "it is not from a Cassandra feed");
         }
         throw new LostCursor(text, "it is not from a Cassandra feed");
     }
 
+    /** Returns the position of this reader at the beginning of a slice. */
+    FeedCursor in(long otherEpoch, int slice) {
+        return new FeedCursor(false, otherEpoch, slice, "", 0, 0, start);
+    }
+
+    boolean isAt(long otherEpoch, int slice) {
+        return equals(in(otherEpoch, slice));
+    }
+
     /** Returns the position after this token. */
     FeedCursor at(long token) {
-        return new FeedCursor(walks, epoch, token, "", 0, 0);
+        return new FeedCursor(walks, epoch, token, "", 0, 0, start);
     }
 
     /** Returns the position after all events of this entity. */
@@ -54,7 +69,7 @@ record FeedCursor(boolean walks, long epoch, long place, String entity, long buc
     }
 
     FeedCursor within(String id, long bucketToRead, long revision) {
-        return new FeedCursor(walks, epoch, place, id, bucketToRead, revision);
+        return new FeedCursor(walks, epoch, place, id, bucketToRead, revision, start);
     }
 
     boolean hasDelivered(String id) {
@@ -71,10 +86,13 @@ record FeedCursor(boolean walks, long epoch, long place, String entity, long buc
         return part.entity().equals(entity) && next > part.from() ? part.startingAt(bucket, next) : part;
     }
 
-    /** Uses only ASCII, because cursors are sent in headers. */
+    /**
+     * Uses only ASCII, because cursors are sent in headers. The start takes the place of the partition as a negative number, which earlier releases
+     * ignore. A reader then continues with the partition of the announcement.
+     */
     @Override
     public String toString() {
-        return (walks ? "walk" : "epoch") + ":" + epoch + ":" + place + ":" + bucket + ":" + next + ":"
-                + Base64.getUrlEncoder().withoutPadding().encodeToString(entity.getBytes(StandardCharsets.UTF_8));
+        return (walks ? "walk" : "epoch") + ":" + epoch + ":" + place + ":" + (start > 0 ? -start : bucket) + ":" + next
+                + ":" + Base64.getUrlEncoder().withoutPadding().encodeToString(entity.getBytes(StandardCharsets.UTF_8));
     }
 }

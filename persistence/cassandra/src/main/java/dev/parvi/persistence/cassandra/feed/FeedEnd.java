@@ -7,6 +7,7 @@ import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.epochs.Watermark;
 import dev.parvi.persistence.cassandra.epochs.Watermarks;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -19,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
  * them again, perhaps months later. They are therefore read now, and the cursor is taken behind these announcements. Thread-safe.
  */
 public final class FeedEnd {
+    /** Shorter than half of the epochs that are kept at least. */
+    public static final Duration CHECKED_EVERY = Duration.ofSeconds(20);
+
     private static final int PAGE = 5_000;
     private static final int SHARED_MAX = 100;
 
@@ -41,7 +45,18 @@ public final class FeedEnd {
         return watermarks
                 .activeOwners()
                 .thenCompose(owners -> feed.awaitStored().thenCompose(end -> behindFailed(owners, end)))
-                .thenApply(end -> FeedCursor.epoch(end, 0).toString());
+                .thenApply(end -> FeedCursor.end(end).toString());
+    }
+
+    /** Reads the last appends of failed owners while their announcements are kept, although no reader may have asked for the end. */
+    public CompletableFuture<?> readBeforeExpiry(long epochsKept) {
+        return epochs.recent()
+                .thenCompose(seen -> seen.current() <= epochsKept / 2
+                        ? CompletableFuture.completedFuture(List.<Boolean>of())
+                        : watermarks
+                                .activeOwners()
+                                .thenCompose(owners -> Requests.forEach(
+                                        owners, owner -> readUncovered(owner, seen.current() - epochsKept / 2))));
     }
 
     private CompletableFuture<Long> behindFailed(List<UUID> owners, long end) {

@@ -1,19 +1,21 @@
 package dev.parvi.persistence.cassandra.history;
 
-import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import dev.parvi.core.logs.DataKind;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.BoundedMaps;
-import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
 import dev.parvi.persistence.cassandra.epochs.AppendId;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.epochs.FeedCql;
+import dev.parvi.persistence.cassandra.epochs.Watermark;
 import dev.parvi.persistence.cassandra.epochs.Watermarks;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Ensures that the change feed has the last append of a partition before anyone is shown it. Its writer may have failed, and the append may have
@@ -28,6 +30,7 @@ public final class LateAppends {
     private final Epochs epochs;
     private final Watermarks watermarks;
     private final Partitions partitions;
+    private final EarlierAppends earlier;
 
     /**
      * The appends whose proof has needed reads, because all consumers ask for the same ones. An open epoch is not remembered: if the feed delivered
@@ -36,7 +39,14 @@ public final class LateAppends {
     private final Set<AppendId> proven =
             Collections.synchronizedSet(Collections.newSetFromMap(BoundedMaps.lastAdded(PROVEN_MAX)));
 
-    public LateAppends(Requests requests, FeedCql cql, Epochs epochs, Watermarks watermarks, Partitions partitions) {
+    public LateAppends(
+            Requests requests,
+            FeedCql cql,
+            Epochs epochs,
+            Watermarks watermarks,
+            Partitions partitions,
+            EarlierAppends earlier) {
+        this.earlier = earlier;
         this.requests = requests;
         this.cql = cql;
         this.epochs = epochs;
@@ -56,9 +66,8 @@ public final class LateAppends {
     public CompletableFuture<Void> beforeRead(String entity, PartitionState tail) {
         if (!tail.endsWithAppend()) return Futures.done();
         return ensure(entity, tail, false)
-                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof UnauthorizedException
-                        ? Futures.done()
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        RequestFailure.isReadOnly(failure) ? Futures.done() : CompletableFuture.failedFuture(failure));
     }
 
     /** Returns whether readers of the feed need the last append. None reads the logs that belong to one store, such as the roster. */
@@ -96,27 +105,37 @@ public final class LateAppends {
         if (tries > TRIES_MAX)
             return CompletableFuture.failedFuture(
                     new NotServing("Cassandra is too slow to announce " + append.entity() + " in the change feed"));
-        return isProven(append, tail)
-                .thenCompose(isProven -> isProven
-                        ? Futures.done()
-                        : requests.send(cql.markAgain(seen.current(), append.entity(), tail.from(), tail.lastBucket()))
-                                .thenCompose(marked -> epochs.read())
-                                .thenCompose(later -> later.finds(seen.current())
-                                        ? watermarks.noteAnnounced(append)
-                                        : announceUnlessProven(append, tail, later, tries + 1)));
+        return watermarks
+                .reaching(append.owner(), append.epoch())
+                .thenCompose(watermark -> isProven(append, tail, watermark).thenCompose(isProven -> {
+                    if (isProven) return Futures.done();
+                    var mark = watermark.isPresent()
+                            ? cql.markAgain(seen.current(), append.entity(), tail.from(), tail.lastBucket())
+                            : cql.markEarlier(seen.current(), append, tail.from(), tail.lastBucket());
+                    return requests.send(mark)
+                            .thenCompose(marked -> epochs.read())
+                            .thenCompose(later -> later.finds(seen.current())
+                                    ? watermarks.noteAnnounced(append)
+                                    : announceUnlessProven(append, tail, later, tries + 1));
+                }));
     }
 
-    private CompletableFuture<Boolean> isProven(AppendId append, PartitionState tail) {
-        return watermarks.reaching(append.owner(), append.epoch()).thenCompose(current -> {
-            var passed = current.filter(watermark -> watermark.epoch() >= append.epoch());
-            if (passed.isPresent() && passed.get().covers(append.epoch()))
-                return CompletableFuture.completedFuture(true);
-            return watermarks
-                    .noteOn(append)
-                    .thenCompose(note -> note == Watermarks.Note.ANNOUNCED
-                                    || note == Watermarks.Note.NONE && passed.isPresent()
-                            ? CompletableFuture.completedFuture(true)
-                            : partitions.at(append.entity(), tail.bucket()).thenApply(now -> now.isNewerThan(tail)));
-        });
+    private CompletableFuture<Boolean> isProven(AppendId append, PartitionState tail, Optional<Watermark> watermark) {
+        var passed = watermark.filter(found -> found.epoch() >= append.epoch());
+        var byOwner = watermark.isPresent()
+                ? CompletableFuture.completedFuture(watermark.get().covers(append.epoch()))
+                : earlier.judge(append.entity(), tail).thenApply(EarlierAppends.Timing.IN_TIME::equals);
+        var byNote = or(
+                byOwner,
+                () -> watermarks
+                        .noteOn(append)
+                        .thenApply(note -> note == Watermarks.Note.ANNOUNCED
+                                || note == Watermarks.Note.NONE && passed.isPresent()));
+        return or(byNote, () -> partitions.at(append.entity(), tail.bucket()).thenApply(now -> now.isNewerThan(tail)));
+    }
+
+    private static CompletableFuture<Boolean> or(
+            CompletableFuture<Boolean> first, Supplier<CompletableFuture<Boolean>> second) {
+        return first.thenCompose(holds -> holds ? first : second.get());
     }
 }

@@ -7,6 +7,7 @@ import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /**
  * Lists entities in the order of the tokens of their first partitions, which are never deleted. An entity can only be missed if two
@@ -25,6 +26,11 @@ public final class RingWalk {
     }
 
     public CompletableFuture<EntityPage> page(String prefix, String cursor, int max) {
+        return page(prefix, cursor, max, (entity, token) -> {});
+    }
+
+    /** @param onToken gets the token of each first partition */
+    public CompletableFuture<EntityPage> page(String prefix, String cursor, int max, BiConsumer<String, Long> onToken) {
         long place;
         try {
             place = cursor.isEmpty() ? Long.MIN_VALUE : Long.parseLong(cursor);
@@ -32,6 +38,9 @@ public final class RingWalk {
             return CompletableFuture.failedFuture(new LostCursor(cursor, "it is not a Cassandra token"));
         }
         return requests.sendForAll(cql.findPartitions(place, max)).thenCompose(rows -> {
+            for (var row : rows)
+                if (row.getLong("bucket") == 0)
+                    onToken.accept(String.valueOf(row.getString("entity")), row.getLong("place"));
             var next = rows.size() < max
                     ? ""
                     : Long.toString(rows.get(rows.size() - 1).getLong("place"));

@@ -29,18 +29,21 @@ final class EarlierFeedIT {
     private final String url = OneNode.emptyUrl(getClass());
 
     @Test
-    void only_the_first_load_repeats_the_last_append_and_no_read_does() {
+    void only_the_first_load_repeats_a_plain_append_and_not_for_a_reader_that_began_later() {
         try (var earlier = openEarlier(session -> session)) {
+            new StoreClient(earlier).append("a/single", 0, "w", "event");
             for (var head = 0; head < 2; head++)
                 for (var entity : List.of("a/loaded", "a/read"))
                     new StoreClient(earlier).append(entity, head, "w", "event");
         }
         try (var store = OneNode.open(url)) {
-            var reader = FeedReader.from(store, get(store.feedEnd()), 100);
+            var later = FeedReader.from(store, get(store.feedEnd()), 100);
+            var reader = FeedReader.from(store, get(store.recentCursor()), 100);
             assertThat(new StoreClient(store).replay("a/read")).hasSize(2);
             for (var loads = 0; loads < 2; loads++) {
                 try (var node = OneNode.open(url)) {
                     get(node.recover("a/loaded"));
+                    get(node.recover("a/single"));
                 }
                 drain(store, reader);
             }
@@ -48,6 +51,8 @@ final class EarlierFeedIT {
             assertThat(reader.entities()).containsExactly("a/loaded");
             assertThat(reader.revisions("a/loaded")).containsExactly(2L);
             assertThat(reader.repeated()).isEmpty();
+            drain(store, later);
+            assertThat(later.delivered()).isEmpty();
         }
     }
 

@@ -21,7 +21,7 @@ final class BlockingRing {
 
     final EventLoop loop = new EventLoop(1, null);
     final SimulatedRing ring = new SimulatedRing(loop);
-    private final RingStores stores;
+    final RingStores stores;
 
     /** Fair, because some tests read without a pause until another thread has written. */
     private final ReentrantLock lock = new ReentrantLock(true);

@@ -25,6 +25,9 @@ import java.util.random.RandomGenerator;
 
 /** Opens the real store on a simulated ring, with the clock and the scheduler of a simulated process. */
 public final class RingStores {
+    /** More than any seed takes, and few enough for a test to let them pass. */
+    static final int EPOCHS_KEPT = 2_000;
+
     private static final Map<Integer, RingStores> BY_SIZE = new ConcurrentHashMap<>();
 
     /** Frequent tasks would be most of a run. They rest when the ring has not changed for this long, as in a slow process. */
@@ -34,13 +37,14 @@ public final class RingStores {
     private final CassandraSettings settings;
 
     private RingStores(int events) {
-        var config =
-                StoreSettings.config("store = \"cassandra://ring/parvi\"", "cassandra.bucket-events-max = " + events);
+        var config = StoreSettings.config(
+                "store = \"cassandra://ring/parvi\"",
+                "cassandra.bucket-events-max = " + events,
+                "cassandra.feed-epochs-kept = " + EPOCHS_KEPT);
         common = PersistenceSettings.from(config);
         settings = CassandraSettings.from(config);
     }
 
-    /** All other settings are the defaults. */
     public static RingStores withPartitionsOf(int events) {
         return BY_SIZE.computeIfAbsent(events, RingStores::new);
     }

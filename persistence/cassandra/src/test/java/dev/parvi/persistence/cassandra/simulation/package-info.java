@@ -10,7 +10,4 @@
  *   <li><b>Applications.</b> {@code RingDisk} puts the store beneath the testkit's simulation.
  * </ul>
  */
-@NullMarked
 package dev.parvi.persistence.cassandra.simulation;
-
-import org.jspecify.annotations.NullMarked;
