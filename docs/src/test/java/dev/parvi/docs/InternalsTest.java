@@ -25,6 +25,7 @@ class InternalsTest {
             entry("Http2Layer", "assembles the stages of HTTP/2 around Http2Heads"),
             entry("JournalPlugin", "answers the journal's protocol itself, to avoid the circuit breaker"),
             entry("JournalWriter", "measures journals without a persistent actor"),
+            entry("ListedMembers", "recognises a remote actor by its class"),
             entry("LiveEntity", "reads the length of an entity's mailbox"),
             entry("NodeAnnouncements", "sends two private messages to the shard coordinators"));
 
@@ -56,7 +57,7 @@ class InternalsTest {
             entry("Withheld", "Parvi: earlier releases stored the reason of a hold only as text"));
 
     private static final Pattern PEKKO = Pattern.compile("org\\.apache\\.pekko\\.[\\w.]*\\b(impl|internal|shaded"
-            + "|JournalProtocol|SnapshotProtocol|ActorRefWithCell|ActorCell|QuarantinedEvent)\\b"
+            + "|JournalProtocol|SnapshotProtocol|ActorRefWithCell|ActorCell|RemoteActorRef|QuarantinedEvent)\\b"
             + "|(?s:import org\\.apache\\.pekko\\..*(Class\\.forName\\(|setAccessible\\(|\"MODULE\\$\"))");
     private static final Pattern DRIVER = Pattern.compile("com\\.datastax\\.[\\w.]*\\binternal\\b");
 

@@ -5,12 +5,9 @@ import static dev.parvi.scenarios.TradeCluster.Age.NEW;
 import static dev.parvi.scenarios.TradeCluster.Age.OLD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
-import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.store.StoreAdapter;
-import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.scenarios.TradeCluster.Age;
 import dev.parvi.scenarios.TradeCluster.Node;
 import dev.parvi.scenarios.TradeProvider.Attempt;
@@ -21,14 +18,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -42,13 +36,14 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Updates nodes of release {@code f717678}, which has no journal, while processes are under way. Each {@link Trade} has accounts of its own, so the
+ * Updates nodes while processes are under way: one after the other from the last release, and with a stop from {@code f717678}, which has no journal.
+ * Each {@link Trade} has accounts of its own, so the
  * balances show each command that was repeated or left out. The provider shows the keys and random numbers.
  */
 @Tag("long")
-@EnabledIfSystemProperty(named = EarlierProcessesScenario.FOLDER, matches = ".+")
 class EarlierProcessesScenario {
-    static final String FOLDER = "parvi.earlier-release";
+    private static final String LAST_RELEASE = "parvi.earlier-release";
+    private static final String WITHOUT_JOURNAL = "parvi.release-f717678";
 
     private static final int CLIENTS = 8;
     private static final int TRADES_BETWEEN_FAULTS = 12;
@@ -100,22 +95,25 @@ class EarlierProcessesScenario {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_rolling_update_on_sqlite_keeps_money_and_keys() throws Exception {
         update(TestStore.SQLITE);
     }
 
     @Test
+    @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_rolling_update_on_postgres_keeps_money_and_keys() throws Exception {
         update(TestStore.POSTGRES);
     }
 
     @Test
+    @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
     void a_rolling_update_on_cassandra_keeps_money_and_keys() throws Exception {
         update(TestStore.CASSANDRA);
     }
 
     private void update(TestStore kind) throws Exception {
-        var old = new ArrayList<>(List.of(startOld(kind), cluster.start(OLD), cluster.start(OLD)));
+        var old = new ArrayList<>(List.of(startOld(LAST_RELEASE, kind), cluster.start(OLD), cluster.start(OLD)));
         old.forEach(Node::awaitReady);
         for (var n = 0; n < CLIENTS; n++) clients.add(CompletableFuture.runAsync(this::trade, threads));
         awaitMoreTrades();
@@ -126,8 +124,6 @@ class EarlierProcessesScenario {
         var rolledBack = killAndReplace(updated, OLD);
         updated = stopAndReplace(old.get(1));
         stopAndReplace(old.get(2));
-        requireNoJournal();
-        var withOldNodes = trades.get() - CLIENTS;
         killAndReplace(rolledBack, NEW);
         killAndReplace(updated, NEW);
         isOver = true;
@@ -141,20 +137,20 @@ class EarlierProcessesScenario {
         api.awaitIdleConsumers();
         for (var n = 0; n < trades.get(); n++) {
             requireEnd("t" + n, Fate.of(n).status);
-            if (n < withOldNodes || hasEarlierKeys("t" + n)) requireEarlierKeysAndNumbers("t" + n);
+            // The last release returns to them beside a node that lacks one of its roles.
+            assertThat(hasEarlierKeys("t" + n)).as("t%d has earlier keys", n).isFalse();
         }
-        assertThat(hasEarlierKeys("t" + (trades.get() - 1))).isFalse();
-        assertThat(journaled(3)).as("a process has changed to the journal").contains("trade/t2");
         var shared = provider.attempts.keySet().stream()
                 .filter(this::hasRunOnBothReleases)
                 .count();
-        System.out.println("rolling update on " + kind + ": " + trades + " trades, at least " + withOldNodes
-                + " in the earlier form; " + provider.attempts.size() + " steps, " + shared + " on both releases");
+        System.out.println("rolling update on " + kind + ": " + trades + " trades, " + provider.attempts.size()
+                + " steps, " + shared + " on both releases");
     }
 
     @Test
+    @EnabledIfSystemProperty(named = WITHOUT_JOURNAL, matches = ".+")
     void held_and_interrupted_processes_end_after_the_update() throws Exception {
-        var old = startOld(TestStore.SQLITE);
+        var old = startOld(WITHOUT_JOURNAL, TestStore.SQLITE);
         for (var id : List.of("bug-retried", "bug-abandoned")) {
             Files.createFile(folder.resolve(id));
             start(id, "{}");
@@ -196,8 +192,9 @@ class EarlierProcessesScenario {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = WITHOUT_JOURNAL, matches = ".+")
     void the_earlier_release_runs_no_process_with_a_journal_and_the_next_update_ends_it() throws Exception {
-        var old = startOld(TestStore.SQLITE);
+        var old = startOld(WITHOUT_JOURNAL, TestStore.SQLITE);
         startAndAwaitApproval("changed", "{\"waitsFirst\":true,\"waits\":true}");
         old.terminate();
 
@@ -233,10 +230,35 @@ class EarlierProcessesScenario {
         api.awaitIdleConsumers();
     }
 
-    private Node startOld(TestStore kind) throws IOException {
+    @Test
+    @EnabledIfSystemProperty(named = WITHOUT_JOURNAL, matches = ".+")
+    void nodes_with_and_without_a_journal_refuse_each_other() throws Exception {
+        var old = startOld(WITHOUT_JOURNAL, TestStore.SQLITE);
+        startAndAwaitApproval("before", WAITS);
+        var tooNew = cluster.start(NEW);
+        requireRefusal(tooNew, 4, tooNew);
+        startAndAwaitApproval("between", WAITS);
+        old.terminate();
+
+        var updated = cluster.start(NEW).awaitReady();
+        requireRefusal(cluster.start(OLD), 5, updated);
+
+        for (var id : List.of("before", "between")) {
+            api.post("/trade/" + id + "/approve", "{}");
+            requireEnd(id, "COMPLETED");
+        }
+    }
+
+    private void requireRefusal(Node refused, int exitCode, Node reporter) {
+        eventually().until(() -> !refused.process().isAlive());
+        assertThat(refused.process().exitValue()).isEqualTo(exitCode);
+        assertThat(folder.resolve(reporter.name() + ".log")).content().contains("runs a release before d641824");
+    }
+
+    private Node startOld(String release, TestStore kind) throws IOException {
         site = new Site(kind, folder);
         provider = new TradeProvider();
-        cluster = new TradeCluster(Path.of(System.getProperty(FOLDER, "")), folder, site, provider);
+        cluster = new TradeCluster(Path.of(System.getProperty(release, "")), folder, site, provider);
         api = new NodeApi(() -> cluster.anyNode().url(), () -> cluster.anyNode().managementUrl());
         var node = cluster.start(OLD).awaitReady();
         for (var lot : List.of("lot1", "lot2"))
@@ -270,43 +292,11 @@ class EarlierProcessesScenario {
 
     private void awaitMoreTrades() {
         var wanted = trades.get() + TRADES_BETWEEN_FAULTS;
-        try {
-            eventually().until(() -> {
-                // Throws the failure of a client that has ended.
-                clients.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
-                return trades.get() >= wanted;
-            });
-        } catch (RuntimeException failure) {
-            // A journal would be the reason for the failure.
-            if (cluster.hasOldNode()) requireNoJournal();
-            throw failure;
-        }
-    }
-
-    /** Events stay, so one search before the last old node ends covers the whole update. */
-    private void requireNoJournal() {
-        assertThat(journaled(trades.get()))
-                .as("journals while an old node runs")
-                .isEmpty();
-    }
-
-    /** Returns those processes of the first trades that have an event in the new form. The load adds trades meanwhile, so reads overlap. */
-    private Set<String> journaled(int count) {
-        var found = new ConcurrentSkipListSet<String>();
-        var reads = new ArrayDeque<CompletableFuture<?>>();
-        try (var store = site.open()) {
-            for (var n = count - 1; n >= 0; n--)
-                for (var process : List.of("trade/t" + n, "wire/t" + n, "wire/back-t" + n)) {
-                    if (reads.size() == CLIENTS) reads.remove().join();
-                    reads.add(LogPages.scan(new StoreAdapter(store), process, 1, Long.MAX_VALUE, entry -> {
-                        var event = StoredCalls.eventIn(entry);
-                        if (ProcessEvents.beginsTurn(event) || event.hasRecorded()) found.add(process);
-                        return true;
-                    }));
-                }
-            reads.forEach(CompletableFuture::join);
-        }
-        return found;
+        eventually().until(() -> {
+            // Throws the failure of a client that has ended.
+            clients.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
+            return trades.get() >= wanted;
+        });
     }
 
     private void trade() {

@@ -9,7 +9,6 @@ import dev.parvi.servers.postgres.PostgresServer;
 import dev.parvi.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replaces three nodes of release {@code 9e712a5} one after the other, while transfers are under way. Each transfer has accounts of its
+ * Replaces three nodes of the last release one after the other, while transfers are under way. Each transfer has accounts of its
  * own, and its payer gets enough money for several withdrawals, so the balances show each step that was repeated or left out.
  * Further clients do not retry, and use the nodes that are ready. A webhook shows whether an event gets two keys.
  */
@@ -42,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = EarlierReleaseScenario.FOLDER, matches = ".+")
 @NullMarked
 class EarlierReleaseScenario {
-    static final String FOLDER = "parvi.release-9e712a5";
+    static final String FOLDER = "parvi.earlier-release";
 
     private static final int NODES = 3;
     private static final int CLIENTS = 3;
@@ -116,7 +115,7 @@ class EarlierReleaseScenario {
                 .toList();
         migrate(Release.current(), store);
         for (var n = 0; n < NODES; n++) replace(n, Release.current(), store, clients);
-        if (rollsBack) rollBack(store, clients);
+        if (rollsBack) for (var n = NODES - 1; n >= 0; n--) replace(n, earlier, store, clients);
         awaitMoreTransfers(clients);
         isOver = true;
         clients.forEach(CompletableFuture::join);
@@ -128,18 +127,6 @@ class EarlierReleaseScenario {
         assertThat(receiver.keys)
                 .allSatisfy((event, keys) -> assertThat(keys).as(event).containsOnly(keys.get(0)))
                 .anySatisfy((event, keys) -> assertThat(keys.get(0)).startsWith("parvi-webhook-0-"));
-    }
-
-    /** Follows the manual: the first old node runs no consumers until they have handled the events from before it. */
-    private void rollBack(List<String> store, List<CompletableFuture<Void>> clients) throws Exception {
-        replace(0, earlier, concat(store, "--set=parvi.node.consumers=off"), clients);
-        var joined = Instant.now();
-        eventually()
-                .untilAsserted(() -> assertThat(api.consumers().findValuesAsText("waitingSince"))
-                        .allMatch(since -> Instant.parse(since).isAfter(joined)));
-        var held = receiver.held();
-        eventually().until(() -> receiver.held().stream().noneMatch(held::contains));
-        for (var n = NODES - 1; n >= 0; n--) replace(n, earlier, store, clients);
     }
 
     private void replace(int number, Release release, List<String> options, List<CompletableFuture<Void>> clients)

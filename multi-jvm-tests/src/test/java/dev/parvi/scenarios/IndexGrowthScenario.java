@@ -3,7 +3,6 @@ package dev.parvi.scenarios;
 import static dev.parvi.scenarios.NodeApi.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.parvi.testkit.ProcessNode;
 import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.TestStore;
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -28,7 +26,6 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,9 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class IndexGrowthScenario {
     private static final List<String> SMALL =
             List.of("--set=parvi-test.index-growth.entries-max=1", "--set=parvi-test.index-growth.interval=2s");
-
-    /** The leader looks at the indexes every five seconds. */
-    private static final Duration TWO_CHECKS = Duration.ofSeconds(11);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder = Path.of("");
@@ -81,56 +75,6 @@ final class IndexGrowthScenario {
                     .isEqualTo(drivers);
             System.out.println(drivers + " drivers, "
                     + fleets.stream().mapToInt(fleet -> fleet.moves).sum() + " moves");
-        }
-    }
-
-    @Test
-    @EnabledIfSystemProperty(named = "parvi.earlier-release", matches = ".+")
-    void no_index_grows_beside_a_node_of_the_earlier_release_which_cannot_return_afterwards() throws Exception {
-        var earlier = Path.of(System.getProperty("parvi.earlier-release", ""));
-        try (var site = new Site(TestStore.CASSANDRA, folder)) {
-            var management = TestNode.freePort();
-            // The higher address leaves the lead to the new node.
-            var arguments = new ArrayList<>(List.of(
-                    "run",
-                    "--stop-with-parent",
-                    "--set=parvi.node.host=127.0.0.2",
-                    "--data=" + folder,
-                    "--port=" + TestNode.freePort(),
-                    "--management-port=" + management,
-                    "--entities=" + earlier.resolve("samples")));
-            arguments.addAll(site.options());
-            var log = folder.resolve("old.log");
-            var old = Release.installedIn(earlier).start(log, arguments);
-            try {
-                eventually()
-                        .failFast(() -> !old.isAlive())
-                        .until(() -> TestNode.send("GET", "http://127.0.0.1:" + management + "/ready", "")
-                                        .statusCode()
-                                == 200);
-                updateAndGrow(site, old);
-            } finally {
-                old.destroyForcibly().waitFor();
-            }
-
-            var refused = Release.installedIn(earlier).start(log, arguments);
-            eventually().until(() -> !refused.isAlive());
-            assertThat(log).content().contains("has schema version 6, but this release supports up to 5");
-        }
-    }
-
-    private void updateAndGrow(Site site, Process old) throws InterruptedException {
-        var arguments = Stream.concat(site.options().stream(), SMALL.stream()).toList();
-        try (var node =
-                ProcessNode.start(ProcessNode.SMALL_JVM, folder, arguments).awaitReady()) {
-            var fleet = new Fleet(NodeApi.of(node), "a");
-            for (var n = 0; n < 3; n++) fleet.changeAndCheck();
-            Thread.sleep(TWO_CHECKS.toMillis());
-            assertThat(node.log()).content().doesNotContain("will grow");
-
-            old.destroy();
-            awaitLine(List.of(node), "has grown to 64", List.of());
-            fleet.changeAndCheck();
         }
     }
 

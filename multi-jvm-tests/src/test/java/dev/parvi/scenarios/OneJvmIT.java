@@ -131,15 +131,15 @@ final class OneJvmIT {
 
     /** The negative control: data that is only in the memory of a node is lost with it, and the same checks must detect that. */
     @Test
-    @ClusterTest(nodes = 2, inOneJvm = true, settings = "parvi.persistence.store=memory:")
+    @ClusterTest(nodes = 1, inOneJvm = true, settings = "parvi.persistence.store=memory:")
     void without_a_durable_store_a_killed_node_loses_acknowledged_commands(TestCluster cluster) throws IOException {
         var history = new History();
         var driver = Driver.start(cluster.nodes(), CLIENTS, ENTITIES, history);
         awaitMore(history);
-        cluster.apply(Fault.kill("A"));
-        awaitMore(history);
         driver.close();
-        assertThat(history.violations(driver.revisions(cluster.node("B"))))
+        cluster.apply(Fault.kill("A"));
+        cluster.apply(Fault.restart("A"));
+        assertThat(history.violations(driver.revisions(cluster.node("A").awaitReady())))
                 .anyMatch(violation -> violation.startsWith("lost: "));
     }
 

@@ -49,11 +49,6 @@ final class ReluctantReceiver implements AutoCloseable {
         }
     }
 
-    /** Returns the events whose last request has failed. */
-    List<String> held() {
-        return keys.keySet().stream().filter(this::isRefused).toList();
-    }
-
     private boolean isRefused(String event) {
         return event.endsWith("0/1") && keys.getOrDefault(event, List.of()).size() <= FAILURES;
     }

@@ -99,10 +99,6 @@ final class TradeCluster implements AutoCloseable {
         return node;
     }
 
-    boolean hasOldNode() {
-        return nodes.stream().anyMatch(node -> node.process.isAlive() && node.name.startsWith(Age.OLD.name()));
-    }
-
     Node anyNode() {
         var alive = nodes.stream().filter(node -> node.process.isAlive()).toList();
         return alive.get(ThreadLocalRandom.current().nextInt(alive.size()));

@@ -6,7 +6,6 @@ import dev.parvi.entity.Entity;
 import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.ListStore;
-import dev.parvi.sharding.MemberRoles;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
 import java.util.Collection;
@@ -99,7 +98,7 @@ final class IndexBuilder {
     private void grow(Runnable onProgress) {
         for (var entity : entities)
             for (var index : entity.type().indexes()) {
-                if (!isChosen() || !MemberRoles.allHave(cluster.system(), MemberRoles.WIDE_INDEXES)) return;
+                if (!isChosen()) return;
                 try {
                     lists.grow(index.number(entity.type().name()));
                 } catch (RuntimeException failure) {

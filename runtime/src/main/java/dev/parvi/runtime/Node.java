@@ -9,6 +9,7 @@ import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.LayeredSettings;
 import dev.parvi.runtime.config.NodeSettings;
+import dev.parvi.runtime.config.NodeSetup;
 import dev.parvi.runtime.config.StartFailure;
 import dev.parvi.runtime.health.Liveness;
 import dev.parvi.runtime.health.Readiness;
@@ -103,9 +104,12 @@ public final class Node implements AutoCloseable {
         while (!isEnough.test(verdict)) {
             if (verdict.equals(Readiness.WARMING_UP)) deadline = System.nanoTime() + timeout.toNanos();
             if (System.nanoTime() > deadline) {
+                var obstacle =
+                        NodeSetup.of(components.system()).founder().progress().obstacle();
                 throw StartFailure.of(
                         StartFailure.Exit.JOIN,
-                        "The node was not ready within " + timeout.toSeconds() + "s: " + verdict.reason() + ".");
+                        "The node was not ready within " + timeout.toSeconds() + "s: "
+                                + obstacle.orElse(verdict.reason()) + ".");
             }
             try {
                 if (termination.await(READY_INTERVAL)) throw awaitTermination().orElseGet(Node::stoppedEarly);

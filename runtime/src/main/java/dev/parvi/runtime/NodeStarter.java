@@ -14,8 +14,11 @@ import dev.parvi.runtime.backup.NodeBackup;
 import dev.parvi.runtime.cluster.ClusterEntry;
 import dev.parvi.runtime.cluster.MemberDirectory;
 import dev.parvi.runtime.cluster.MemberLog;
+import dev.parvi.runtime.cluster.NewcomerCheck;
+import dev.parvi.runtime.cluster.OldReleases;
 import dev.parvi.runtime.code.UserCode;
 import dev.parvi.runtime.config.ClusterSizeSettings;
+import dev.parvi.runtime.config.FormationSettings;
 import dev.parvi.runtime.config.Hosting;
 import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.config.Ports;
@@ -36,6 +39,7 @@ import dev.parvi.runtime.history.StoreGeneration;
 import dev.parvi.runtime.management.ClientAccess;
 import dev.parvi.runtime.management.ManagementRoutes;
 import dev.parvi.runtime.management.NodeComponents;
+import dev.parvi.sharding.ListedMembers;
 import dev.parvi.sharding.ShardedEntities;
 import dev.parvi.traces.Traces;
 import java.time.Duration;
@@ -175,6 +179,7 @@ final class NodeStarter {
                 opened,
                 new WarmUp(
                         system,
+                        new ListedMembers(Cluster.get(system), inStore.membership()),
                         entities,
                         history,
                         code.types(),
@@ -273,7 +278,11 @@ final class NodeStarter {
         });
 
         var tasks = new NodeTasks(node, directory, termination, checked);
-        tasks.checkWhenAdmitted(() -> checkAgain(node.store(), code, role));
+        tasks.checkWhenAdmitted(entry.admitted(node.inStore()), () -> {
+            OldReleases.requireNoneIn(Cluster.get(system));
+            checkAgain(node.store(), code, role);
+        });
+        tasks.whenAdmitted("newcomer-check-start", () -> NewcomerCheck.start(system, node.inStore()));
         tasks.whenUp("failure-detector-start", tasks::watchOtherMachines);
         tasks.whenUp("member-log-start", () -> MemberLog.start(system));
         tasks.whenAdmitted("warm-up-start", readiness::warmUp);
@@ -286,7 +295,7 @@ final class NodeStarter {
         tasks.whenAdmitted("risks-start", () -> termination.thenRun(risks.start()::close));
         tasks.watchThisMachine();
         tasks.updateMetrics(readiness, positions, processes);
-        entry.join(node.contactPoint());
+        entry.join(node.contactPoint(), FormationSettings.seedNodes(config));
         if (opened.hasIndexes()) tasks.whenAdmitted("index-start", () -> tasks.buildIndexes(code.entities()));
 
         tasks.whenAdmitted("retention-start", () -> tasks.removeOldData(code.types(), code.shortened()));

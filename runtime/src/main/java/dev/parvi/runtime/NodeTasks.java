@@ -24,6 +24,7 @@ import dev.parvi.runtime.watch.LocalNodes;
 import dev.parvi.runtime.watch.ProcessCrashDetector;
 import dev.parvi.runtime.watch.StaleLockBreaker;
 import dev.parvi.runtime.watch.TcpFailureDetector;
+import dev.parvi.sharding.ListedMembers;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.PeriodicTask;
 import java.time.Duration;
@@ -70,7 +71,7 @@ final class NodeTasks {
     }
 
     /** Lets the node serve if the check passes after its admission. Ends the node if it throws {@link StartFailure}. */
-    void checkWhenAdmitted(Runnable check) {
+    void checkWhenAdmitted(CompletableFuture<Void> admitted, Runnable check) {
         BackgroundTask.Work attempt = () -> {
             try {
                 check.run();
@@ -80,7 +81,7 @@ final class NodeTasks {
                 ShutdownFailures.end(node, refusal);
             }
         };
-        var unused = node.inStore().admitted().thenRun(() -> whenUp("role-check", attempt));
+        var unused = admitted.thenRun(() -> whenUp("role-check", attempt));
     }
 
     void watchOtherMachines() {
@@ -127,7 +128,14 @@ final class NodeTasks {
 
     private Consumers start(List<String> purged, ClientWithLists client, ServedCode code, int idBytesMax) {
         var started = Consumers.start(
-                node.system(), code.consumers(), purged, client, code.entities(), idBytesMax, node.limits());
+                node.system(),
+                new ListedMembers(cluster, node.inStore().membership()),
+                code.consumers(),
+                purged,
+                client,
+                code.entities(),
+                idBytesMax,
+                node.limits());
         node.entities().onStored((type, entity, revision, event) -> started.onStored(type, entity, revision));
         node.entities().runTurns(started.turns());
         return started;

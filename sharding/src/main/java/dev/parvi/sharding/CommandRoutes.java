@@ -188,7 +188,7 @@ final class CommandRoutes implements RemoteCalls.Local {
 
     private static CommandOutcome outcome(EntityCommand command, EntityReply reply) {
         if (reply.id().equals(command.id())
-                && reply.type().equals(command.type().name())) return reply.outcomeOf(command);
+                && reply.type().equals(command.type().name())) return reply.outcome();
         return new OutcomeUnknown(
                 "asked " + command.entity() + ", but " + new EntityName(reply.type(), reply.id()) + " answered");
     }

@@ -65,6 +65,9 @@ final class EntityCommands implements Owner<PendingCommand> {
         if (!command.id().equals(id) || !command.type().name().equals(type)) {
             log.error("{} was asked for {}/{}: routing is broken", entity(), command.type(), command.id());
             send(pending, new NotServing("the command reached another entity"));
+        } else if (!node.isListed(from)) {
+            // A node sends batches only after an answer from here, so they need no such check.
+            send(pending, new NotServing("the store of the entity does not list the node that has sent the command"));
         } else if (refusal != null) {
             send(pending, refusal);
         } else {

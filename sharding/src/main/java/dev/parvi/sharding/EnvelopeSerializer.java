@@ -139,7 +139,7 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
                 .setEntityType(reply.type())
                 .setEntityId(reply.id())
                 .setMethod(reply.method())
-                .setKeepsOutcomes(reply.keepsOutcomes());
+                .setKeepsOutcomes(true);
         return reply.outcome()
                 .fold(
                         completed -> proto.setCompleted(CommandReply.Completed.newBuilder()
@@ -160,12 +160,7 @@ final class EnvelopeSerializer extends SerializerWithStringManifest {
 
     private EntityReply fromReply(CommandReply reply) {
         return new EntityReply(
-                reply.getEntityType(),
-                reply.getEntityId(),
-                reply.getMethod(),
-                outcome(reply),
-                reply.getKeepsOutcomes(),
-                reply.getNode());
+                reply.getEntityType(), reply.getEntityId(), reply.getMethod(), outcome(reply), reply.getNode());
     }
 
     private CommandOutcome outcome(CommandReply reply) {

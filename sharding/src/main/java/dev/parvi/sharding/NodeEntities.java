@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -38,9 +37,7 @@ final class NodeEntities implements ProcessOwner {
     private final DeliveryStore store;
     private final Ownership ownership;
     private final LongSupplier generation;
-    private final BooleanSupplier namesEvents;
-    private final BooleanSupplier shortensKeys;
-    private final Predicate<String> allHaveRole;
+    private final Predicate<ActorRef> isListed;
     private volatile ShardedEntities.Turns turns = new ShardedEntities.Turns() {};
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
@@ -58,7 +55,7 @@ final class NodeEntities implements ProcessOwner {
             DeliveryStore store,
             Ownership ownership,
             LongSupplier generation,
-            Predicate<String> allHaveRole) {
+            Predicate<ActorRef> isListed) {
         this.store = store;
         this.settings = settings;
         this.throughShardEveryNanos = settings.passivateAfter().toNanos() / THROUGH_SHARD_FRACTION;
@@ -66,9 +63,7 @@ final class NodeEntities implements ProcessOwner {
         this.archive = archive;
         this.ownership = ownership;
         this.generation = generation;
-        this.allHaveRole = allHaveRole;
-        this.namesEvents = () -> allHaveRole.test(MemberRoles.EVENT_NAMES);
-        this.shortensKeys = () -> allHaveRole.test(MemberRoles.SHORT_KEYS);
+        this.isListed = isListed;
         this.running = new RunningCode(this::metrics, settings.slowAfter());
         this.quarantine = new Quarantine(settings.quarantineRetry());
     }
@@ -85,11 +80,14 @@ final class NodeEntities implements ProcessOwner {
         return store;
     }
 
-    /** Sets what new events get from the store and the cluster. The generation is known once an entity has recovered. */
+    /** Sets what new events get from the store. The generation is known once an entity has recovered. */
     void prepare(CommandPipeline<?, ?> recovered) {
         recovered.useGeneration(generation.getAsLong());
-        recovered.nameEventsWhile(namesEvents);
-        recovered.shortenKeysWhile(shortensKeys);
+    }
+
+    /** See {@link ListedMembers#hasNodeOf}. */
+    boolean isListed(ActorRef actor) {
+        return isListed.test(actor);
     }
 
     /** Returns whether {@link #ifOwner} has nothing to wait for. */
@@ -175,11 +173,6 @@ final class NodeEntities implements ProcessOwner {
 
     ShardedEntities.Turns turns() {
         return turns;
-    }
-
-    @Override
-    public boolean writesJournal() {
-        return allHaveRole.test(MemberRoles.JOURNAL);
     }
 
     @Override

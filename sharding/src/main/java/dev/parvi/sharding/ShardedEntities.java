@@ -39,6 +39,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardRegion;
@@ -86,8 +87,8 @@ public final class ShardedEntities implements EntityClient {
             DeliveryStore store,
             Ownership ownership,
             LongSupplier generation) {
-        var node = new NodeEntities(
-                settings, archive, store, ownership, generation, role -> MemberRoles.allHave(system, role));
+        var listed = new ListedMembers(Cluster.get(system), ownership);
+        var node = new NodeEntities(settings, archive, store, ownership, generation, listed::hasNodeOf);
         entities.forEach(entity -> EntityRegistry.ID.get(system).add(entity.type()));
         var regions = entities.stream()
                 .collect(Collectors.toUnmodifiableMap(
@@ -124,6 +125,7 @@ public final class ShardedEntities implements EntityClient {
                 new DrainingAllocationStrategy(
                         sharding.defaultShardAllocationStrategy(ClusterShardingSettings.create(system)),
                         NodeAnnouncements.of(system),
+                        node::isListed,
                         EntityActor.isOurs(entity.type().name())),
                 EntityStop.STOP);
     }

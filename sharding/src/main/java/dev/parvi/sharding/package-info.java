@@ -18,7 +18,7 @@
  *
  * <p><b>Calls to other nodes.</b> A reply through the region names the node that sent it. Later commands for that shard go straight to
  * this node, in batches ({@code RemoteCalls}), and it calls the entity as it does for its own callers. A wrong guess only costs a detour
- * through its region. Nodes of earlier releases do not name themselves, so they get no batches.
+ * through its region.
  */
 @NullMarked
 package dev.parvi.sharding;

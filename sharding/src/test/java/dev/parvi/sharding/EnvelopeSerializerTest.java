@@ -52,23 +52,11 @@ class EnvelopeSerializerTest {
     }
 
     @Test
-    void a_consumers_command_keeps_its_origin_and_is_repeated_if_an_earlier_release_rejects_it()
-            throws NotSerializableException {
+    void a_consumers_command_keeps_its_origin() throws NotSerializableException {
         var ofClient = LedgerCommands.command("a", "Take", 5, "k1", -1, Instant.EPOCH);
         var ofConsumer = ofClient.withOrigin(Origin.ofEvent("steps", 1, "ledger/s"));
-        var rejection = Rejection.of(Rejection.Code.FAILED_PRECONDITION, "too low");
-        var earlier = (EntityReply) overTheWire(new EntityReply("ledger", "a", "Take", rejection, false, ""));
-        var current = (EntityReply) overTheWire(new EntityReply("ledger", "a", "Take", rejection));
 
         assertThat(overTheWire(ofConsumer)).isEqualTo(ofConsumer);
-        assertThat(earlier.outcomeOf(ofConsumer)).isInstanceOf(OutcomeUnknown.class);
-        for (var isStored : new boolean[] {false, true}) {
-            var reply = new CommandOutcome.Completed(1, Total.getDefaultInstance(), isStored);
-            assertThat(new EntityReply("ledger", "a", "Take", reply, false, "").outcomeOf(ofConsumer) == reply)
-                    .isEqualTo(isStored);
-        }
-        assertThat(earlier.outcomeOf(ofClient)).isInstanceOf(Rejection.class);
-        assertThat(current.outcomeOf(ofConsumer)).isInstanceOf(Rejection.class);
     }
 
     @Test
@@ -78,7 +66,7 @@ class EnvelopeSerializerTest {
 
         assertThat(overTheWire(deletion)).isEqualTo(deletion);
         assertThat(overTheWire(new EntityReply("ledger", "a", ".Delete", done)))
-                .isEqualTo(new EntityReply("ledger", "a", ".Delete", done, true, "pekko://wire"));
+                .isEqualTo(new EntityReply("ledger", "a", ".Delete", done, "pekko://wire"));
     }
 
     @Test

@@ -20,6 +20,11 @@ public interface Ownership {
         return confirm();
     }
 
+    /** Returns whether the roster lists the node with this id, which proves that it uses the store of this node. */
+    default boolean sharesStoreWith(long node) {
+        return true;
+    }
+
     /** Completes when this node may load an entity: it is a member, and no lost node can still write it or answer for it. */
     default CompletableFuture<Void> awaitTakeOver() {
         return CompletableFuture.completedFuture(null);

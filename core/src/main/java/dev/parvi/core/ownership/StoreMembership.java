@@ -25,8 +25,8 @@ public final class StoreMembership implements Ownership {
     /** The store counts as away when a read has lasted for this number of rounds. A pause of the process is no round. */
     private static final int AWAY_ROUNDS = 3;
 
-    /** No client waits for an import, and it keeps the store busy. */
-    private static final long IMPORT_CHALLENGE_MILLIS = 10_000;
+    /** For an import, which keeps the store busy, and for a search, which must not miss slow members. No client waits for either. */
+    private static final long LONG_CHALLENGE_MILLIS = 10_000;
 
     private static final String NO_MEMBER = "this node is not a member of the cluster any more";
 
@@ -50,6 +50,9 @@ public final class StoreMembership implements Ownership {
 
     private @Nullable CompletableFuture<Roster> founding;
     private @Nullable Challenge challenge;
+
+    /** Whether {@link #founding} only asks for living members, and does not take their place. */
+    private boolean isSearch;
 
     /** False until the roster is read, and again after an append that did not succeed. */
     private boolean mayAppend;
@@ -101,6 +104,11 @@ public final class StoreMembership implements Ownership {
         return host.view().equals(settled) ? CompletableFuture.completedFuture(null) : await(takeOvers);
     }
 
+    @Override
+    public boolean sharesStoreWith(long node) {
+        return roster.has(node);
+    }
+
     private CompletableFuture<Void> await(Waiters waiters) {
         var result = new CompletableFuture<Void>();
         step(now -> waiters.add(result, now.uptime()));
@@ -113,6 +121,22 @@ public final class StoreMembership implements Ownership {
         step(now -> {
             if (state == State.OUTSIDE) founding = result;
             else result.complete(roster);
+        });
+        return result;
+    }
+
+    /**
+     * Returns the roster if one of its members answers through the store, and otherwise {@link Roster#NONE}. Unlike {@link #found}, it removes no
+     * member. Calls of the two methods must not overlap.
+     */
+    public CompletableFuture<Roster> findLiving() {
+        var result = new CompletableFuture<Roster>();
+        step(now -> {
+            if (state == State.OUTSIDE) {
+                founding = result;
+                isSearch = true;
+                mayAppend = false;
+            } else result.complete(roster);
         });
         return result;
     }
@@ -209,14 +233,13 @@ public final class StoreMembership implements Ownership {
         if (!roster.successor().isEmpty()) exclude(sealed());
         else if (view.status() == Status.UP && roster.ids().stream().anyMatch(view.others()::contains))
             append(roster.with(self), now);
-        else if (roster.list().getMembersList().stream().allMatch(host::hasEnded))
-            append(roster.replacedBy(self, cluster), now);
+        else if (roster.list().getMembersList().stream().allMatch(host::hasEnded)) onAbandoned(now);
         // Members that cannot reach the store rely on the quorum.
         else if (founding != null || view.others().size() + 1 >= quorums.founding()) challenge(now);
     }
 
     private void challenge(Tick now) {
-        if (isUnanswered(now)) append(roster.replacedBy(self, cluster), now);
+        if (isUnanswered(now)) onAbandoned(now);
         else if (roster.list().getChallenged()) {
             if (challenge == null || challenge.revision != roster.revision())
                 challenge = new Challenge(roster.revision(), now.uptime());
@@ -228,18 +251,28 @@ public final class StoreMembership implements Ownership {
         var isImport = cluster.isEmpty() || roster.list().getCluster().isEmpty();
         return challenge != null
                 && challenge.revision == roster.revision()
-                && now.uptime() - challenge.since >= (isImport ? IMPORT_CHALLENGE_MILLIS : Lease.CHALLENGE_MILLIS);
+                && now.uptime() - challenge.since
+                        >= (isImport || isSearch ? LONG_CHALLENGE_MILLIS : Lease.CHALLENGE_MILLIS);
+    }
+
+    /** No member is alive on this store. */
+    private void onAbandoned(Tick now) {
+        if (isSearch) {
+            challenge = null;
+            endFounding(Roster.NONE);
+        } else append(roster.replacedBy(self, cluster), now);
     }
 
     private void onAnswered() {
         challenge = null;
         if (founding == null) exclude("another cluster uses the store");
-        else endFounding();
+        else endFounding(roster);
     }
 
-    private void endFounding() {
-        if (founding != null) founding.complete(roster);
+    private void endFounding(Roster result) {
+        if (founding != null) founding.complete(result);
         founding = null;
+        isSearch = false;
     }
 
     /** Removes lost nodes, and answers a challenge. */
@@ -306,7 +339,7 @@ public final class StoreMembership implements Ownership {
         state = State.MEMBER;
         roundAt = now.uptime();
         host.onAdmitted();
-        endFounding();
+        endFounding(roster);
     }
 
     private void exclude(String reason) {
@@ -317,7 +350,7 @@ public final class StoreMembership implements Ownership {
     private void end() {
         state = State.ENDED;
         lease.end();
-        endFounding();
+        endFounding(roster);
         left.complete(null);
     }
 

@@ -9,6 +9,9 @@
  * <p>A process whose cluster has no listed member <i>challenges</i> the roster. Members read the roster twice a second, and answer with another append.
  * If none does within three seconds, the challenger takes the place of all. A store therefore has one living cluster.
  *
+ * <p>The same challenge shows a new node where its cluster is. A clone of the store lists the same members, but they never see a challenge there. In
+ * the other direction, the entry of a node proves to the members that it uses their store, because its id is new with each start.
+ *
  * <p>A switchover <i>seals</i> the old store: it removes all members and names a successor. After their leases, no node may write or answer, and none is admitted.
  *
  * <h2>Answers</h2>

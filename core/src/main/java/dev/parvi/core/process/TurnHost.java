@@ -38,7 +38,7 @@ public interface TurnHost extends WorkerHost {
         return false;
     }
 
-    /** Returns false while a node of an earlier release runs. */
+    /** Returns false in a dry run or a simulation of turns in the earlier form. */
     default boolean writesJournal() {
         return true;
     }

@@ -7,6 +7,7 @@ import dev.parvi.core.ownership.MembershipHost.Status;
 import dev.parvi.core.ownership.RosterWorld.Node;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class StoreMembershipTest {
@@ -29,6 +30,54 @@ final class StoreMembershipTest {
                     .allSatisfy(result -> assertThat(result.getNow(Roster.NONE).ids())
                             .isEqualTo(world.roster().ids()));
         }
+    }
+
+    @Test
+    void searches_at_the_same_time_all_find_the_living_members() {
+        for (var seed = 1; seed <= 50; seed++) {
+            world = new RosterWorld(seed);
+            var members = cluster(3, 2).stream().map(node -> node.id).toList();
+            world.delayMax = 200;
+            var results = Stream.generate(() -> start().membership.findLiving())
+                    .limit(10)
+                    .toList();
+
+            world.run(30_000);
+
+            assertThat(results)
+                    .allSatisfy(result ->
+                            assertThat(result.getNow(Roster.NONE).ids()).hasSameElementsAs(members));
+        }
+    }
+
+    /** The members in the roster of a clone are as silent as paused ones. */
+    @Test
+    void a_search_neither_finds_nor_removes_silent_members() {
+        var member = cluster(1, 1).get(0);
+        member.pausedUntil = member.in(18_000);
+        var node = start();
+
+        var first = node.membership.findLiving();
+        world.run(11_000);
+        assertThat(first).isCompletedWithValue(Roster.NONE);
+
+        var second = node.membership.findLiving();
+        world.run(9_000);
+        assertThat(second.getNow(Roster.NONE).ids()).containsExactly(member.id);
+    }
+
+    @Test
+    void a_search_leaves_an_unused_store_as_it_is_and_a_founding_can_follow() {
+        var node = start();
+
+        var found = node.membership.findLiving();
+        world.run(500);
+        assertThat(found).isCompletedWithValue(Roster.NONE);
+        assertThat(world.roster()).isEqualTo(Roster.NONE);
+
+        var unused = node.founds();
+        world.run(1_000);
+        assertThat(world.roster().ids()).containsExactly(node.id);
     }
 
     @Test

@@ -11,7 +11,6 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.management.cluster.bootstrap.JoinDecider;
 import org.apache.pekko.management.cluster.bootstrap.JoinDecision;
-import org.apache.pekko.management.cluster.bootstrap.JoinOtherSeedNodes;
 import org.apache.pekko.management.cluster.bootstrap.JoinSelf$;
 import org.apache.pekko.management.cluster.bootstrap.KeepProbing$;
 import org.apache.pekko.management.cluster.bootstrap.SeedNodesInformation;
@@ -24,7 +23,8 @@ import scala.concurrent.Future$;
  *
  * <p>A node founds a cluster only while it holds the founder's lock, which it keeps until it ends. In addition, every node that was running
  * when the lock was taken must have reported since then that it is in no cluster. No other node can found a cluster in the meantime. A
- * cluster that already exists has a running member, which was listed before it joined and reports the cluster.
+ * cluster that already exists has a running member, which was listed before it joined and reports the cluster. {@link RosterDecider} leaves
+ * out such reports, so no cluster is founded beside that of another store either.
  *
  * <p>"Since then" is determined by counting responses, not by clocks: of two new responses from one node, the second was requested after
  * the lock was taken.
@@ -52,7 +52,6 @@ final class FounderDecider implements JoinDecider {
     }
 
     private JoinDecision decision(SeedNodesInformation info) {
-        if (info.hasSeedNodes()) return new JoinOtherSeedNodes(info.getAllSeedNodes());
         countAnswers(info);
         if (!mayFound) {
             var lock = directory.tryFound();

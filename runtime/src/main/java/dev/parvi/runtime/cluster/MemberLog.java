@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /** Logs each change of the other members in one line. */
 public final class MemberLog extends AbstractActor {
+    /** The actor exists only on members, which {@link SeedNodes} relies on. */
+    static final String NAME = "parvi-member-log";
+
     private static final Logger LOG = LoggerFactory.getLogger(MemberLog.class);
 
     private final Cluster cluster = Cluster.get(getContext().getSystem());
@@ -23,7 +26,7 @@ public final class MemberLog extends AbstractActor {
 
     /** Call it when the node is a member. */
     public static void start(ActorSystem system) {
-        system.actorOf(Props.create(MemberLog.class, MemberLog::new), "parvi-member-log");
+        system.actorOf(Props.create(MemberLog.class, MemberLog::new), NAME);
     }
 
     @Override

@@ -10,6 +10,23 @@
  * the lock. Over a network, the lowest address does so when a majority has answered and the records have not changed for five seconds.
  * Waiting for all would let one missing node prevent a start. Nodes meet by address, because the JVM caches names and a replaced pod has a
  * new address. Both ways only select the node that tries to take over the roster.
+ *
+ * <h2>One cluster has one store</h2>
+ *
+ * <p>Names, URLs and stored ids cannot show that two nodes use the same store: a store has many URLs, and a clone has the same contents. Only a
+ * write that the other side reads can. Both sides use the roster for this:
+ *
+ * <ul>
+ *   <li>A new node never joins the addresses that a contact point returns. It challenges its roster, and joins the listed nodes when one has answered
+ *       ({@code RosterDecider}). Contact points in other clusters count as absent. A founder serves only when its roster lists the majority that it
+ *       has relied on.
+ *   <li>Members give shards, workers and answers only to nodes in their roster ({@code ListedMembers}), and remove a node that does not get there
+ *       ({@code NewcomerCheck}). This stops nodes of release {@code d641824}, which join any cluster, and a node that has followed its roster to the
+ *       address of a lost member that another cluster has reused.
+ * </ul>
+ *
+ * <p>Pekko's check of the configuration at a join cannot replace the second rule. Nodes of {@code d641824} send nothing about their store or release,
+ * so it would have to refuse all of them, also in a rollback.
  */
 @NullMarked
 package dev.parvi.runtime.cluster;

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.discovery.Lookup;
 
 /**
@@ -23,6 +25,7 @@ public record FormationSettings(
         List<String> contactPoints, String dns, String kubernetes, int required, Duration giveUpAfter) {
     private static final String AT = "formation.";
     private static final String BOOTSTRAP = "pekko.management.cluster.bootstrap.";
+    private static final String SEED_NODES = "pekko.cluster.seed-nodes";
     private static final Pattern CONTACT_POINT = Pattern.compile("([^\\s:]+|\\[[0-9A-Fa-f:.]+]):\\d{1,5}");
 
     private static final Pattern LABELS = Pattern.compile("[\\w./-]+=[\\w.-]+(,[\\w./-]+=[\\w.-]+)*");
@@ -83,6 +86,13 @@ public record FormationSettings(
                 config.getDuration(at + "give-up-after"));
     }
 
+    /** Returns the seed nodes in Pekko's own settings. If there are any, they replace the other ways to find nodes. */
+    public static List<Address> seedNodes(Config config) {
+        return config.getStringList(SEED_NODES).stream()
+                .map(AddressFromURIString::parse)
+                .toList();
+    }
+
     /** Returns whether an external system lists the existing nodes. It does not provide the expected number of nodes. */
     private static boolean isListed(String dns, String kubernetes) {
         return !dns.isEmpty() || !kubernetes.isEmpty();
@@ -107,6 +117,8 @@ public record FormationSettings(
         var discovery = BOOTSTRAP + "contact-point-discovery.";
         var derived = new TreeMap<String, Object>(Map.of(discovery + "required-contact-point-nr", required));
         derived.put(BOOTSTRAP + "join-decider.class", "dev.parvi.runtime.cluster.RosterDecider");
+        // Pekko would join them before the store is open.
+        derived.put(SEED_NODES, List.of());
         if (isListed(dns, kubernetes)) derived.put(discovery + "stable-margin", LIST_MARGIN);
         if (!kubernetes.isEmpty()) derived.put(discovery + "interval", API_INTERVAL);
         return derived;

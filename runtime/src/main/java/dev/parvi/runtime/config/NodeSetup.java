@@ -34,6 +34,10 @@ public final class NodeSetup extends Setup {
         return Objects.requireNonNull(founder);
     }
 
-    /** What a node needs to found the cluster with this name. */
-    public record Founder(String cluster, StoreMembership membership) {}
+    /**
+     * What a node needs to join or found the cluster with this name.
+     *
+     * @param description names the node, its cluster and its store in messages
+     */
+    public record Founder(String cluster, String description, StoreMembership membership, JoinProgress progress) {}
 }

@@ -15,6 +15,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.pekko.EventStoreExtension;
 import dev.parvi.protobuf.WorkerHint;
+import dev.parvi.sharding.ListedMembers;
 import dev.parvi.sharding.ShardedEntities;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.PeriodicTask;
@@ -39,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the workers of all consumers that belong to this node. */
 public final class Consumers {
-    /** The cluster role of a node that may receive the commands of early deliveries, whether or not it runs consumers. */
-    public static final String EARLY_ROLE = Hints.ROLE;
-
     /** The cluster role of a node that asks for 16 workers. Workers are divided only while all members have it. */
     public static final String DIVISION_ROLE = "divided-workers";
 
@@ -55,6 +53,7 @@ public final class Consumers {
     private static final Set<MemberStatus> SERVING = Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
 
     private final Cluster cluster;
+    private final ListedMembers listed;
     private final NodeHost.Shared shared;
     private final List<WorkerKind> kinds;
     private final Map<String, WorkerThread> running = new ConcurrentHashMap<>();
@@ -72,8 +71,9 @@ public final class Consumers {
     private final PeriodicTask assigning;
     private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
-    private Consumers(ActorSystem system, NodeHost.Shared shared, List<WorkerKind> kinds) {
+    private Consumers(ActorSystem system, ListedMembers listed, NodeHost.Shared shared, List<WorkerKind> kinds) {
         this.kinds = kinds;
+        this.listed = listed;
         this.cluster = Cluster.get(system);
         this.shared = shared;
         var types = new HashMap<String, String>();
@@ -139,6 +139,7 @@ public final class Consumers {
      */
     public static Consumers start(
             ActorSystem system,
+            ListedMembers listed,
             List<EventConsumer<?>> consumers,
             List<String> purged,
             EntityClient client,
@@ -153,6 +154,7 @@ public final class Consumers {
         var store = new StoreAdapter(journal.plainStore());
         return new Consumers(
                 system,
+                listed,
                 new NodeHost.Shared(
                         store,
                         journal.snapshots(),
@@ -189,7 +191,8 @@ public final class Consumers {
         if (!running.isEmpty()) activity.refresh();
         var self = cluster.selfMember().uniqueAddress().toString();
         var members = new ArrayList<Member>();
-        for (var member : cluster.state().getMembers()) if (SERVING.contains(member.status())) members.add(member);
+        for (var member : cluster.state().getMembers())
+            if (SERVING.contains(member.status()) && listed.has(member)) members.add(member);
         var allWant = Divisions.areWantedBy(cluster.state().getMembers());
         for (var consumer : kinds) {
             var nodes = new HashMap<String, Address>();

@@ -3,7 +3,6 @@ package dev.parvi.runtime.consumers;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.protobuf.WorkerHint;
-import dev.parvi.sharding.MemberRoles;
 import dev.parvi.tasks.Daemons;
 import java.util.HashMap;
 import java.util.List;
@@ -25,19 +24,12 @@ import org.apache.pekko.actor.Address;
  * the feed is delayed, a hint names their entities and revisions, so that the worker can deliver them early.
  */
 final class Hints implements AutoCloseable {
-    /**
-     * Hints name entities only if all members have this role. On Cassandra, release {@code ea1f349} may store an effect under an earlier epoch than
-     * a cause that is less than a second old, and a cut would then lack the cause.
-     */
-    static final String ROLE = "early-delivery";
-
     private static final String ACTOR = "parvi-hints";
     private static final long GAP_MILLIS_MAX = 50;
 
     /** Keeps a hint far below the size of a message between nodes. Further entities are left to the feed. */
     private static final int NAMES_LENGTH_MAX = 16 << 10;
 
-    private final ActorSystem system;
     private final boolean isFeedDelayed;
 
     private final ToIntFunction<String> sliceOf;
@@ -62,7 +54,6 @@ final class Hints implements AutoCloseable {
             boolean isFeedDelayed,
             Consumer<WorkerHint> receiver) {
         this.isFeedDelayed = isFeedDelayed;
-        this.system = system;
 
         this.sliceOf = sliceOf;
 
@@ -168,7 +159,6 @@ final class Hints implements AutoCloseable {
             var unused = timer.schedule(
                     () -> sendPending(Math.min(GAP_MILLIS_MAX, gapMillis * 2)), gapMillis, TimeUnit.MILLISECONDS);
             var taken = take();
-            if (!taken.isEmpty() && !MemberRoles.allHave(system, ROLE)) taken.clear();
             nodesByWorker.forEach((worker, node) -> send(worker, node, taken));
         }
     }

@@ -13,7 +13,6 @@ import dev.parvi.persistence.EntitySnapshots;
 import dev.parvi.persistence.SnapshotLog.SnapshotRange;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.protobuf.SnapshotRecord;
-import dev.parvi.sharding.MemberRoles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -135,11 +134,6 @@ class NodeHost implements TurnHost {
     @Override
     public <T> T await(CompletableFuture<T> work) {
         return Failures.await(work);
-    }
-
-    @Override
-    public boolean writesJournal() {
-        return MemberRoles.allHave(shared.cluster.system(), MemberRoles.JOURNAL);
     }
 
     @Override

@@ -21,9 +21,6 @@ import org.apache.pekko.cluster.MemberStatus;
 
 /** Connects the limits of this node to its cluster, its clocks and its metrics. It outlives the workers, because a node that stops may still coordinate. */
 public final class NodeLimits implements LimitsHost, AutoCloseable {
-    /** The cluster role of a node that takes part in limits. */
-    public static final String ROLE = "limits";
-
     private final Cluster cluster;
     private final ScheduledThreadPoolExecutor alarms = new ScheduledThreadPoolExecutor(
             1, Daemons.named("parvi-process-alarms"), new ThreadPoolExecutor.DiscardPolicy());
@@ -47,7 +44,6 @@ public final class NodeLimits implements LimitsHost, AutoCloseable {
 
     private synchronized void check() {
         var members = StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
-                .filter(member -> member.hasRole(ROLE))
                 .sorted(Member.ageOrdering())
                 .toList();
         var serving = members.stream()

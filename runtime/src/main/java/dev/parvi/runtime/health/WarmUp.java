@@ -8,6 +8,7 @@ import dev.parvi.http.HttpApiServer;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.signin.SignIn;
 import dev.parvi.http.streams.EntityHistory;
+import dev.parvi.sharding.ListedMembers;
 import dev.parvi.sharding.ShardedEntities;
 import dev.parvi.tasks.Daemons;
 import java.io.IOException;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public record WarmUp(
         ActorSystem system,
+        ListedMembers listed,
         ShardedEntities entities,
         EntityHistory history,
         List<EntityType<?, ?>> types,
@@ -105,7 +107,7 @@ public record WarmUp(
         if (nodes == 0) return System.nanoTime() - begunNanos > limit.toNanos() / 5;
         var members =
                 StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false);
-        return members.filter(member -> member.status().equals(MemberStatus.up()))
+        return members.filter(member -> member.status().equals(MemberStatus.up()) && listed.has(member))
                         .count()
                 >= nodes;
     }

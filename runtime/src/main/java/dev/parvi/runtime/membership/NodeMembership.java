@@ -100,7 +100,7 @@ public final class NodeMembership extends MembershipThread {
         if (address != null) system.actorSelection(address + "/user/" + ACTOR).tell(message(ASK, time), promises);
     }
 
-    /** A string needs no serializer, so nodes of earlier releases drop it silently. */
+    /** A string needs no serializer. */
     private String message(String kind, Tick time) {
         return kind + " " + cluster.selfUniqueAddress().longUid() + " " + time.millis() + " " + time.uptime();
     }

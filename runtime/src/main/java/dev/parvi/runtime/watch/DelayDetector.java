@@ -90,7 +90,6 @@ final class DelayDetector extends AbstractActorWithTimers {
         });
     }
 
-    /** Nodes of earlier releases answer {@code Identify} too, and drop a string silently. */
     private void send(Member to, String path, Object message) {
         getContext().actorSelection(to.address() + path).tell(message, getSelf());
     }

@@ -88,22 +88,6 @@ class HintsTest {
         }
     }
 
-    @Test
-    void hints_name_no_entities_while_a_member_is_of_an_earlier_release() {
-        try (var hints = start(here)) {
-            var cluster = Cluster.get(systems.get(0));
-            cluster.join(cluster.selfAddress());
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> cluster.state().getMembers().iterator().hasNext());
-            hints.route("audit/0", addressOf(0));
-
-            hints.onStored("account", "account/0", 1);
-
-            await().atMost(Duration.ofMinutes(1)).until(() -> !here.isEmpty());
-            assertThat(here).containsExactly(hint("audit/0", Map.of()));
-        }
-    }
-
     private static WorkerHint hint(String worker, Map<String, Long> revisions) {
         return WorkerHint.newBuilder()
                 .setWorker(worker)
@@ -111,7 +95,6 @@ class HintsTest {
                 .build();
     }
 
-    /** The node has no roles, and is no member yet. */
     private Hints start(List<WorkerHint> received) {
         var system = ActorSystem.create("hints", ConfigFactory.parseString("""
                 pekko.actor.provider = cluster

@@ -39,6 +39,7 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
     private static final long PLACED_MAX_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final ShardAllocationStrategy usual;
+    private final Predicate<ActorRef> isListed;
     private final Predicate<ActorRef> isLeaving;
     private final BooleanSupplier isRebalancingPaused;
     private final Function<ActorRef, Optional<Member>> members;
@@ -49,11 +50,13 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
 
     DrainingAllocationStrategy(
             ShardAllocationStrategy usual,
+            Predicate<ActorRef> isListed,
             Predicate<ActorRef> isLeaving,
             BooleanSupplier isRebalancingPaused,
             Function<ActorRef, Optional<Member>> members,
             LongSupplier nanoTime) {
         this.usual = usual;
+        this.isListed = isListed;
         this.isLeaving = isLeaving;
         this.isRebalancingPaused = isRebalancingPaused;
         this.members = members;
@@ -61,10 +64,15 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
         this.usualNanos = nanoTime.getAsLong();
     }
 
-    /** @param isProbe whether the warm-up sends its commands to this type, so that a node needs its shards to become warm */
-    public DrainingAllocationStrategy(ShardAllocationStrategy usual, NodeAnnouncements nodes, boolean isProbe) {
+    /**
+     * @param isListed whether the node of a region has proved that it uses the store of this node. Other regions get no shards
+     * @param isProbe whether the warm-up sends its commands to this type, so that a node needs its shards to become warm
+     */
+    public DrainingAllocationStrategy(
+            ShardAllocationStrategy usual, NodeAnnouncements nodes, Predicate<ActorRef> isListed, boolean isProbe) {
         this(
                 usual,
+                isListed,
                 nodes::isLeaving,
                 () -> nodes.isAnyoneLeaving() || (!isProbe && nodes.isAnyoneWarmingUp()),
                 nodes::member,
@@ -77,13 +85,17 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
     }
 
     @Override
-    public Future<ActorRef> allocateShard(ActorRef asker, String shard, Map<ActorRef, IndexedSeq<String>> regions) {
+    public Future<ActorRef> allocateShard(ActorRef asker, String shard, Map<ActorRef, IndexedSeq<String>> all) {
+        var regions = only(isListed, all);
+        // The region asks again.
+        if (regions.isEmpty()) return nothing();
         var staying = staying(regions);
         return usual.allocateShard(asker, shard, ofLatestRelease(staying.isEmpty() ? regions : staying));
     }
 
     @Override
-    public Future<Set<String>> rebalance(Map<ActorRef, IndexedSeq<String>> regions, Set<String> moving) {
+    public Future<Set<String>> rebalance(Map<ActorRef, IndexedSeq<String>> all, Set<String> moving) {
+        var regions = only(isListed, all);
         var staying = staying(regions);
         var now = nanoTime.getAsLong();
         if (staying.size() < regions.size() && !staying.isEmpty()) {
@@ -103,8 +115,8 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
      * Returns a future that never completes, which means that no shard moves. An empty set would mean the same, but Pekko would log it at
      * each call.
      */
-    private static Future<Set<String>> nothing() {
-        return Promise$.MODULE$.<Set<String>>apply().future();
+    private static <T> Future<T> nothing() {
+        return Promise$.MODULE$.<T>apply().future();
     }
 
     /**
@@ -136,9 +148,14 @@ public final class DrainingAllocationStrategy implements ActorSystemDependentAll
     }
 
     private Map<ActorRef, IndexedSeq<String>> staying(Map<ActorRef, IndexedSeq<String>> regions) {
-        var staying = regions;
+        return only(isLeaving.negate(), regions);
+    }
+
+    private static Map<ActorRef, IndexedSeq<String>> only(
+            Predicate<ActorRef> isKept, Map<ActorRef, IndexedSeq<String>> regions) {
+        var kept = regions;
         for (var region : CollectionConverters.asJava(regions).keySet())
-            if (isLeaving.test(region)) staying = staying.removed(region);
-        return staying;
+            if (!isKept.test(region)) kept = kept.removed(region);
+        return kept;
     }
 }

@@ -29,10 +29,16 @@ final class DrainingAllocationStrategyTest {
     private static ActorRef stays;
 
     private final Set<ActorRef> leaving = new HashSet<>();
+    private final Set<ActorRef> unlisted = new HashSet<>();
     private final Usual usual = new Usual();
     private long nanos;
     private final DrainingAllocationStrategy allocation = new DrainingAllocationStrategy(
-            usual, leaving::contains, () -> !leaving.isEmpty(), region -> Optional.empty(), () -> nanos);
+            usual,
+            region -> !unlisted.contains(region),
+            leaving::contains,
+            () -> !leaving.isEmpty(),
+            region -> Optional.empty(),
+            () -> nanos);
 
     @BeforeAll
     static void start() {
@@ -96,6 +102,19 @@ final class DrainingAllocationStrategyTest {
         assertThat(next(Map.of(stays, shards("1 2")))).isEmpty();
         leaving.clear();
         assertThat(next(Map.of(stays, shards("1 2")))).containsExactly("usual");
+    }
+
+    @Test
+    void a_node_that_the_roster_lacks_gets_no_shard_even_if_all_others_leave() {
+        unlisted.add(stays);
+        leaving.add(goes);
+        allocate(regions("1", ""));
+        assertThat(usual.asked).containsExactly(Set.of(goes));
+        assertThat(next(regions("1", ""))).isEmpty();
+        assertThat(allocation
+                        .allocateShard(stays, "9", scala(Map.of(stays, shards(""))))
+                        .isCompleted())
+                .isFalse();
     }
 
     private Set<String> next(Map<ActorRef, IndexedSeq<String>> regions, String... moving) {

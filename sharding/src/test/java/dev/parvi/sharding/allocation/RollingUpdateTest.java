@@ -43,6 +43,7 @@ final class RollingUpdateTest {
     private final Map<ActorRef, List<String>> shards = new HashMap<>();
     private final DrainingAllocationStrategy allocation = new DrainingAllocationStrategy(
             new UsualStrategy(),
+            region -> true,
             region -> false,
             () -> false,
             region -> Optional.ofNullable(members.get(region)),

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The control of a drill: an event store without fencing. {@code unfenced:<url>} opens the real store, but appends to the end of the
- * history, regardless of the expected revision, and reports success. Each node keeps its own roster in memory, so none is ever removed from it.
+ * history, regardless of the expected revision, and reports success. Its {@link LenientRoster} removes no node.
  * It loses acknowledged commands, so a drill that finds no violation with it proves nothing.
  */
 public final class UnfencedProvider implements EventStore.Provider {
     private static final String KEY = "parvi.persistence.store";
+    private static final String DATA = "parvi.node.data";
 
     @Override
     public String scheme() {
@@ -34,15 +35,17 @@ public final class UnfencedProvider implements EventStore.Provider {
     @Override
     public EventStore open(PersistenceSettings settings, Config config) {
         var real = open(settings.store().substring(scheme().length()), config);
-        var own = open("memory:", config);
+        var roster = new LenientRoster(real, config.getString(DATA));
         return proxy((self, method, arguments) -> {
             var first = arguments == null ? "" : arguments[0];
-            if (method.getName().equals("requireMember")) return null;
+            if (method.getName().equals("requireMember")) {
+                roster.keep((Long) first);
+                return null;
+            }
             if (method.getName().equals("appendsTogether")) return false;
-            if (method.getName().equals("close")) own.close();
             if (first instanceof EventLog.Append append)
-                return append.entity().equals(Roster.LOG) ? own.append(append) : append(real, append);
-            return call(first.equals(Roster.LOG) ? own : real, method, arguments);
+                return append.entity().equals(Roster.LOG) ? roster.append(append) : append(real, append);
+            return call(real, method, first.equals(Roster.LOG) ? roster.redirect(method, arguments) : arguments);
         });
     }
 

@@ -1,0 +1,309 @@
+package dev.parvi.scenarios;
+
+import static dev.parvi.scenarios.NodeApi.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.parvi.testkit.TestNode;
+import dev.parvi.testkit.cluster.TestStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Nodes that reach each other, but use different stores. The nodes take three places, of which A has the lowest address and would found a cluster. */
+@NullMarked
+final class OneStoreScenario {
+    private static final String LAST_RELEASE = "parvi.earlier-release";
+    private static final String IMPATIENT = "parvi.node.formation.give-up-after=15s";
+    private static final String REFUSAL = "does not join the cluster of";
+    private static final int NOT_JOINED = 4;
+    private static final int REMOVED = 5;
+    private static final int ACCOUNTS = 20;
+    private static final int A = 0;
+    private static final int B = 1;
+    private static final int C = 2;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder = Path.of("");
+
+    private final List<Place> places = new ArrayList<>();
+    private final List<Node> nodes = new ArrayList<>();
+    private NeighbourStores stores;
+    private String formation = "";
+    private int deposits;
+
+    @BeforeEach
+    void choosePlaces() throws IOException {
+        stores = NeighbourStores.of(TestStore.SQLITE, folder);
+        while (places.size() <= C) places.add(new Place(TestNode.freePort(), TestNode.freePort(), TestNode.freePort()));
+        places.sort(Comparator.comparingInt(Place::management));
+        formation = "parvi.node.formation.contact-points=" + listOf(place -> "127.0.0.1:" + place.management);
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::kill);
+        stores.close();
+    }
+
+    @Test
+    void a_node_on_a_clone_does_not_join_the_nodes_of_its_data_folder() throws Exception {
+        formation = "parvi.node.data=" + folder.resolve("data");
+        var member = start(B, stores.create("own")).awaitReady();
+        deposit(member);
+
+        requireRefusal(start(A, stores.cloneOf("own")), member);
+
+        assertThat(member.members()).isEqualTo(1);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(TestStore.class)
+    void only_a_node_with_the_store_of_the_members_joins_them(TestStore kind) throws Exception {
+        stores = NeighbourStores.of(kind, folder);
+        var own = stores.create("own");
+        var members = List.of(start(A, own), start(B, own), start(C, own));
+        members.forEach(Node::awaitReady);
+        var member = members.get(B);
+        deposit(member);
+        var clone = stores.cloneOf("own");
+
+        // The first step of a rolling update with a wrong URL.
+        members.get(A).terminate();
+        var sameName = start(A, stores.create("wrong"), IMPATIENT);
+        assertThat(sameName.awaitExit(NOT_JOINED))
+                .containsSubsequence("was not ready within", "production", REFUSAL, member.place.address());
+        requireRefusal(start(A, stores.create("staging"), "parvi.node.cluster=staging"), member);
+        requireRefusal(start(A, clone), member);
+        assertThat(member.members()).isEqualTo(2);
+
+        var corrected = start(A, own).awaitReady();
+        deposit(corrected);
+        assertThat(corrected.members()).isEqualTo(3);
+    }
+
+    @Tag("long")
+    @Test
+    void nodes_found_and_find_their_cluster_beside_a_foreign_one() throws Exception {
+        var foreign = start(A, stores.create("other"), "parvi.node.formation.required-contact-points=1")
+                .awaitReady();
+        var own = stores.create("own");
+        var members = List.of(start(B, own), start(C, own));
+        members.forEach(Node::awaitReady);
+        deposit(members.get(0));
+
+        members.get(0).terminate();
+        var restarted = start(B, own).awaitReady();
+
+        deposit(restarted);
+        assertThat(List.of(restarted.members(), foreign.members())).containsExactly(2, 1);
+        assertThat(foreign.api().balance("a0")).isZero();
+    }
+
+    @Tag("long")
+    @Test
+    void at_a_cold_start_the_founder_with_a_wrong_store_serves_nothing() throws Exception {
+        var wrong = start(A, stores.create("wrong"), "parvi.node.formation.give-up-after=45s");
+        var own = stores.create("own");
+        var second = start(B, own);
+        second.awaitLine(REFUSAL);
+        var third = start(C, own);
+
+        assertThat(wrong.awaitExit(NOT_JOINED))
+                .containsSubsequence("wrong.db", "needs 2 of the nodes", second.place.address());
+        deposit(third.awaitReady());
+        assertThat(second.awaitReady().members()).isEqualTo(2);
+    }
+
+    @Tag("long")
+    @Test
+    void seed_nodes_of_pekko_need_the_same_store_too() throws Exception {
+        formation = "pekko.cluster.seed-nodes=" + listOf(Place::address);
+        var own = stores.create("own");
+        var members = List.of(start(A, own), start(B, own), start(C, own));
+        members.forEach(Node::awaitReady);
+        members.get(A).terminate();
+
+        assertThat(start(A, stores.create("wrong"), IMPATIENT).awaitExit(NOT_JOINED))
+                .contains(REFUSAL);
+
+        var corrected = start(A, own).awaitReady();
+        deposit(corrected);
+        assertThat(corrected.members()).isEqualTo(3);
+    }
+
+    @Tag("long")
+    @Test
+    @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
+    void a_node_with_another_store_does_not_join_members_of_the_last_release() throws Exception {
+        var own = stores.create("own");
+        var members = List.of(start(lastRelease(), B, own), start(lastRelease(), C, own));
+        members.forEach(Node::awaitReady);
+        deposit(members.get(0));
+
+        requireRefusal(start(A, stores.create("wrong")), members.get(0));
+        requireRefusal(start(A, stores.cloneOf("own")), members.get(0));
+
+        deposit(start(A, own).awaitReady());
+    }
+
+    /** No shard of the accounts is allocated before the foreign node has joined, so it would get its share. */
+    @Tag("long")
+    @Test
+    @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
+    void a_node_of_the_last_release_on_a_clone_gets_no_work_and_is_removed() throws Exception {
+        var own = stores.create("own");
+        var member =
+                start(B, own, "parvi.node.formation.required-contact-points=1").awaitReady();
+        var foreign = start(lastRelease(), A, stores.cloneOf("own"));
+        eventually().until(() -> member.logged().contains(foreign.place.address() + " has joined"));
+
+        var answer = TestNode.send(
+                "POST", foreign.api().url().get() + "/account/a0/deposit", "{\"amount\":7}", "Request-Timeout", "5");
+        assertThat(answer.statusCode()).as(answer.body()).isIn(503, 504);
+        deposit(member);
+        for (var n = 0; n < ACCOUNTS; n++) member.api().startTransfer("t" + n, 1);
+        member.api().awaitIdleConsumers();
+        assertThat(member.members())
+                .as("all workers have run while the foreign node was there")
+                .isEqualTo(2);
+
+        foreign.awaitExit(REMOVED);
+        assertThat(member.logged()).containsSubsequence(foreign.place.address() + " has not proved", "own.db");
+        deposit(start(lastRelease(), A, own).awaitReady());
+    }
+
+    /** Ends the foreign node, and requires that the member has lost nothing by it. */
+    private void requireRefusal(Node foreign, Node member) throws IOException {
+        assertThat(foreign.awaitLine(REFUSAL))
+                .containsSubsequence(foreign.place.address(), "store ", REFUSAL, member.place.address());
+        deposit(member);
+        assertThat(foreign.members()).isZero();
+        foreign.kill();
+        deposit(member);
+    }
+
+    /** Adds 1 to each account, and requires all deposits so far. */
+    private void deposit(Node node) {
+        deposits++;
+        for (var n = 0; n < ACCOUNTS; n++) {
+            node.api().deposit("a" + n, 1);
+            assertThat(node.api().balance("a" + n)).isEqualTo(deposits);
+        }
+    }
+
+    private String listOf(Function<Place, String> address) {
+        return places.stream().map(address).collect(Collectors.joining("\",\"", "[\"", "\"]"));
+    }
+
+    private static Release lastRelease() {
+        return Release.installedIn(Path.of(System.getProperty(LAST_RELEASE, "")));
+    }
+
+    private Node start(int place, Map<String, String> store, String... settings) throws IOException {
+        return start(Release.current(), place, store, settings);
+    }
+
+    private Node start(Release release, int number, Map<String, String> store, String... settings) throws IOException {
+        var place = places.get(number);
+        var name = "node-" + nodes.size();
+        var all = new ArrayList<>(List.of(
+                "parvi.node.overlay=test",
+                "parvi.node.cluster=production",
+                "parvi.node.data=" + folder.resolve(name),
+                "parvi.node.port=" + place.cluster,
+                "parvi.node.management.port=" + place.management,
+                "parvi.http.port=" + place.http,
+                formation));
+        store.forEach((key, value) -> all.add(key + "=" + value));
+        all.addAll(List.of(settings));
+        var arguments = new ArrayList<>(List.of("run", "--stop-with-parent"));
+        all.forEach(setting -> arguments.add("--set=" + setting));
+        var log = folder.resolve(name + ".log");
+        var node = new Node(place, release.start(log, arguments), log);
+        nodes.add(node);
+        return node;
+    }
+
+    /** The ports of a node. */
+    private record Place(int cluster, int management, int http) {
+        String address() {
+            return "pekko://parvi@127.0.0.1:" + cluster;
+        }
+    }
+
+    private record Node(Place place, Process process, Path log) {
+        NodeApi api() {
+            return new NodeApi(() -> "http://127.0.0.1:" + place.http, () -> "http://127.0.0.1:" + place.management);
+        }
+
+        String logged() throws IOException {
+            return Files.readString(log);
+        }
+
+        int members() throws IOException {
+            var status = TestNode.send("GET", api().managementUrl().get() + "/status", "");
+            return new ObjectMapper()
+                    .readTree(status.body())
+                    .required("members")
+                    .size();
+        }
+
+        Node awaitReady() {
+            eventually()
+                    .failFast("the node has ended: " + log, () -> !process.isAlive())
+                    .until(this::isReady);
+            return this;
+        }
+
+        /** Returns the log. The node must not become ready meanwhile. */
+        String awaitLine(String text) {
+            return eventually()
+                    .failFast("the node serves or has ended: " + log, () -> isReady() || !process.isAlive())
+                    .until(this::logged, all -> all.contains(text));
+        }
+
+        /** Returns the log. The node must not become ready meanwhile. */
+        String awaitExit(int code) throws IOException {
+            eventually().failFast("the node serves: " + log, this::isReady).until(() -> !process.isAlive());
+            assertThat(process.exitValue()).as(logged()).isEqualTo(code);
+            return logged();
+        }
+
+        void terminate() {
+            process.destroy();
+            eventually().until(() -> !process.isAlive());
+        }
+
+        void kill() {
+            process.destroyForcibly().onExit().join();
+        }
+
+        private boolean isReady() {
+            try {
+                return TestNode.send("GET", api().managementUrl().get() + "/ready", "")
+                                .statusCode()
+                        == 200;
+            } catch (IOException notListening) {
+                return false;
+            }
+        }
+    }
+}

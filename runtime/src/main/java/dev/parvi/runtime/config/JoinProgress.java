@@ -1,0 +1,31 @@
+package dev.parvi.runtime.config;
+
+import java.util.Optional;
+
+/** What the search for the cluster passes on to the start of its node. Thread-safe. */
+public final class JoinProgress {
+    private volatile int membersNeeded;
+    private volatile Optional<String> obstacle = Optional.empty();
+
+    /** Returns how many nodes the roster must list before this one serves. It is 0 unless this node founds the cluster. */
+    public int membersNeeded() {
+        return membersNeeded;
+    }
+
+    public void needMembers(int count) {
+        membersNeeded = count;
+    }
+
+    /** Returns why nodes that have answered are not in one cluster with this node. It names the store, so it is only for operators. */
+    public Optional<String> obstacle() {
+        return obstacle;
+    }
+
+    public void onObstacle(String reason) {
+        obstacle = Optional.of(reason);
+    }
+
+    public void clearObstacle() {
+        obstacle = Optional.empty();
+    }
+}
