@@ -136,7 +136,7 @@ public final class StoreMembership implements Ownership {
                 founding = result;
                 isSearch = true;
                 mayAppend = false;
-            } else result.complete(roster);
+            } else result.complete(state == State.MEMBER ? roster : Roster.NONE);
         });
         return result;
     }
@@ -350,7 +350,7 @@ public final class StoreMembership implements Ownership {
     private void end() {
         state = State.ENDED;
         lease.end();
-        endFounding(roster);
+        endFounding(isSearch ? Roster.NONE : roster);
         left.complete(null);
     }
 

@@ -67,6 +67,19 @@ final class StoreMembershipTest {
     }
 
     @Test
+    void a_node_that_stops_during_its_search_has_found_no_member() {
+        cluster(1, 1).get(0).isDead = true;
+        var node = start();
+        var found = node.membership.findLiving();
+        world.run(1_000);
+
+        var unused = node.membership.leave();
+        world.run(100);
+
+        assertThat(found).isCompletedWithValue(Roster.NONE);
+    }
+
+    @Test
     void a_search_leaves_an_unused_store_as_it_is_and_a_founding_can_follow() {
         var node = start();
 

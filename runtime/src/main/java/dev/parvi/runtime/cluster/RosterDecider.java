@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrapSettings;
 import org.apache.pekko.management.cluster.bootstrap.JoinDecider;
@@ -70,6 +71,7 @@ public final class RosterDecider implements JoinDecider {
     }
 
     private Future<JoinDecision> afterSearch(SeedNodesInformation info, Roster living) {
+        if (isStopping()) return KeepProbing$.MODULE$.asCompletedFuture();
         var own = addressesIn(living);
         var foreign = info.getSeedNodesObservations().stream()
                 .map(SeedNodesObservation::getSeedNodes)
@@ -126,6 +128,7 @@ public final class RosterDecider implements JoinDecider {
     }
 
     private JoinDecision after(Roster roster) {
+        if (isStopping()) return KeepProbing$.MODULE$;
         var self = Cluster.get(system).selfUniqueAddress().longUid();
         if (roster.has(self)) return JoinSelf$.MODULE$;
         founder.progress().needMembers(0);
@@ -141,6 +144,11 @@ public final class RosterDecider implements JoinDecider {
         var living = addressesIn(roster);
         LOG.info("The store has a living cluster, which this node joins: {}", living);
         return new JoinOtherSeedNodes(living);
+    }
+
+    /** A stop ends the challenge without an answer, so its result proves nothing. */
+    private boolean isStopping() {
+        return CoordinatedShutdown.get(system).getShutdownReason().isPresent();
     }
 
     /** An import has no address. */

@@ -1,11 +1,12 @@
 package dev.parvi.runtime.config;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** What the search for the cluster passes on to the start of its node. Thread-safe. */
 public final class JoinProgress {
     private volatile int membersNeeded;
-    private volatile Optional<String> obstacle = Optional.empty();
+    private volatile @Nullable String obstacle;
 
     /** Returns how many nodes the roster must list before this one serves. It is 0 unless this node founds the cluster. */
     public int membersNeeded() {
@@ -18,14 +19,14 @@ public final class JoinProgress {
 
     /** Returns why nodes that have answered are not in one cluster with this node. It names the store, so it is only for operators. */
     public Optional<String> obstacle() {
-        return obstacle;
+        return Optional.ofNullable(obstacle);
     }
 
     public void onObstacle(String reason) {
-        obstacle = Optional.of(reason);
+        obstacle = reason;
     }
 
     public void clearObstacle() {
-        obstacle = Optional.empty();
+        obstacle = null;
     }
 }

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnfencedProvider implements EventStore.Provider {
     private static final String KEY = "parvi.persistence.store";
-    private static final String DATA = "parvi.node.data";
 
     @Override
     public String scheme() {
@@ -35,7 +34,7 @@ public final class UnfencedProvider implements EventStore.Provider {
     @Override
     public EventStore open(PersistenceSettings settings, Config config) {
         var real = open(settings.store().substring(scheme().length()), config);
-        var roster = new LenientRoster(real, config.getString(DATA));
+        var roster = new LenientRoster(real, FolderSettings.from(config).data());
         return proxy((self, method, arguments) -> {
             var first = arguments == null ? "" : arguments[0];
             if (method.getName().equals("requireMember")) {
@@ -85,6 +84,12 @@ public final class UnfencedProvider implements EventStore.Provider {
             return real.append(atTheEnd)
                     .thenApply(result -> (EventLog.AppendResult) new EventLog.Appended(append.lastRevision()));
         });
+    }
+
+    private record FolderSettings(String data) {
+        static FolderSettings from(Config config) {
+            return new FolderSettings(config.getString("parvi.node.data"));
+        }
     }
 
     /** The other implementation. */
