@@ -226,6 +226,8 @@ final class OneStoreScenario {
         var name = "node-" + nodes.size();
         var all = new ArrayList<>(List.of(
                 "parvi.node.overlay=test",
+                // No member fails here, so a slow one must not be removed.
+                "parvi.node.failure.acceptable-pause=20s",
                 "parvi.node.cluster=production",
                 "parvi.node.data=" + folder.resolve(name),
                 "parvi.node.port=" + place.cluster,

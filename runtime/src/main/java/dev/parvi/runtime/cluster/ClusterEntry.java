@@ -48,12 +48,9 @@ public final class ClusterEntry {
                         ClusterSizeSettings.from(system.settings().config()).nodes());
         var started = NodeMembership.start(system, store, name, quorums, directory.describe(settings.host()));
         system.registerOnTermination(started::close);
-        var description = "this node (%s, cluster \"%s\", store %s)"
-                .formatted(
-                        Cluster.get(system).selfAddress(),
-                        name,
-                        Passwords.location(
-                                EventStoreExtension.of(system).settings().store()));
+        var url = Passwords.location(EventStoreExtension.of(system).settings().store());
+        var self = Cluster.get(system).selfAddress();
+        var description = "this node (" + self + ", cluster \"" + name + "\", store " + url + ")";
         NodeSetup.of(system).onStoreOpened(new NodeSetup.Founder(name, description, started.membership(), progress));
         return started;
     }
