@@ -107,7 +107,7 @@ final class ProgressWriter {
     /** Stores the positions. All events so far must be stored. Those that are not in the target's feed yet are delivered again. */
     void flush() {
         if (pending.isEmpty()) return;
-        var end = StoreRetries.get(target::feedEnd);
+        var end = StoreRetries.get(target::recentCursor);
         for (var worker : pending.values()) {
             var name = RestoredFeed.logOf(worker.log);
             var before = StoreRetries.get(() -> logs.recover(name));

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /** Stores all data in a PostgreSQL database that the nodes of a cluster share. */
 final class PostgresStore extends SqlStore<PostgresReads> {
+    /** A transaction may stay open for hours. A reset must not take effect long after its operator has given up. */
+    private static final Duration END_WAIT_MAX = Duration.ofSeconds(20);
+
     private static final Logger LOG = LoggerFactory.getLogger(PostgresStore.class);
     private static final Executor AFTER_PAUSE =
             CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
@@ -131,6 +135,13 @@ final class PostgresStore extends SqlStore<PostgresReads> {
 
     @Override
     public CompletableFuture<String> feedEnd() {
+        var begun = System.nanoTime();
+        return awaitFeed(() -> System.nanoTime() - begun > END_WAIT_MAX.toNanos())
+                .thenCompose(passed -> recentCursor());
+    }
+
+    @Override
+    public CompletableFuture<String> recentCursor() {
         return readers.read(reads -> reads.feed().end());
     }
 
@@ -141,15 +152,20 @@ final class PostgresStore extends SqlStore<PostgresReads> {
 
     @Override
     public CompletableFuture<Void> awaitFeed() {
-        return readers.read(reads -> reads.feed().last()).thenCompose(this::awaitFeed);
+        return awaitFeed(() -> false);
     }
 
-    private CompletableFuture<Void> awaitFeed(long label) {
-        return readers.read(reads -> reads.feed().hasPassed(label))
-                .thenCompose(hasPassed -> hasPassed
-                        ? CompletableFuture.completedFuture(null)
-                        : CompletableFuture.supplyAsync(() -> label, AFTER_PAUSE)
-                                .thenCompose(this::awaitFeed));
+    private CompletableFuture<Void> awaitFeed(BooleanSupplier isLate) {
+        return readers.read(reads -> reads.feed().last()).thenCompose(label -> awaitFeed(label, isLate));
+    }
+
+    private CompletableFuture<Void> awaitFeed(long label, BooleanSupplier isLate) {
+        return readers.read(reads -> reads.feed().hasPassed(label)).thenCompose(hasPassed -> {
+            if (hasPassed) return CompletableFuture.completedFuture(null);
+            if (isLate.getAsBoolean())
+                throw new NotServing("an open transaction holds up the change feed; see the risk held-feed");
+            return CompletableFuture.runAsync(() -> {}, AFTER_PAUSE).thenCompose(paused -> awaitFeed(label, isLate));
+        });
     }
 
     @Override

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,35 @@ final class PostgresFeedIT {
         reader.readUntil(TIMEOUT, () -> reader.events() == 3);
         assertThat(reader.next().delayMillis()).isZero();
         assertThat(reader.entities()).containsExactly("fast", "first", "slow");
+    }
+
+    @Test
+    void the_end_is_after_an_event_that_an_open_transaction_holds_up() throws SQLException {
+        var slow = foreignConnection();
+        execute(slow, "INSERT INTO entity(id, head) VALUES ('slow', 0)");
+        client.append("a", 0, "w", "old");
+
+        var end = store.feedEnd();
+        var recent = FeedReader.from(store, get(store.recentCursor()), 10);
+        Awaitility.await().atMost(WAIT_MAX).until(() -> recent.next().delayMillis() > 500);
+        slow.rollback();
+        var strict = FeedReader.from(store, get(end), 10);
+        client.append("a", 1, "w", "new");
+
+        recent.readUntil(TIMEOUT, () -> recent.events() == 2);
+        strict.readUntil(TIMEOUT, () -> strict.events() > 0);
+        assertThat(strict.revisions("a")).containsExactly(2L);
+    }
+
+    @Test
+    @Tag("long")
+    void the_end_is_refused_if_a_transaction_stays_open() throws SQLException {
+        execute(foreignConnection(), "INSERT INTO entity(id, head) VALUES ('slow', 0)");
+        client.append("a", 0, "w", "one");
+
+        assertThat(StoreClient.failureOf(store.feedEnd()))
+                .isInstanceOf(NotServing.class)
+                .hasMessageContaining("held-feed");
     }
 
     /** The second writer has the higher number and stores its event while the first one waits for the lock. */
