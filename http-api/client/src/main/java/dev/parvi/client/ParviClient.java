@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * typed methods and are cheap to create. Idle threads of the client end automatically.
  */
 public final class ParviClient implements AutoCloseable {
+    /** An attempt gets half of the timeout, and the end of Cassandra's feed can take twelve seconds. */
+    private static final Duration FEED_WAIT = Duration.ofSeconds(30);
+
     private static final String PROTOBUF = "application/protobuf";
     private static final String JSON = "application/json";
     private static final int THREAD_IDLE_SECONDS = 20;
@@ -191,13 +195,15 @@ public final class ParviClient implements AutoCloseable {
     }
 
     /**
-     * Creates a query for the cursor after all current events of a type.
+     * Creates a query for the cursor after all current events of a type. The node waits until its change feed has them, so the
+     * timeout of this query is 30 seconds longer than the default.
      *
      * @throws IllegalArgumentException if the type is empty or contains an unpaired surrogate
      */
     public Query<String> changesEnd(String type) {
         var path = "/" + encoded("type", type) + "/events?cursor=now&limit=1";
-        return new Query<>(get(path, answer -> NodeJson.text(NodeJson.object(answer.body()), "next"), null));
+        return new Query<>(get(path, answer -> NodeJson.text(NodeJson.object(answer.body()), "next"), null))
+                .within(options.timeout().plus(FEED_WAIT));
     }
 
     /**

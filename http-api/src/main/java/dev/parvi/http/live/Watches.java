@@ -92,7 +92,7 @@ public final class Watches {
 
     /** Waits for one event, and then starts again at the end, so a busy feed is not read through. */
     private CompletableFuture<Void> followType(EntityType<?, ?> type, Watch watch) {
-        return history.changesEnd()
+        return history.recentCursor()
                 .thenComposeAsync(
                         end -> {
                             watch.onChange();

@@ -24,6 +24,7 @@ import dev.parvi.http.streams.EntityHistory;
 import dev.parvi.http.streams.EventStreams;
 import dev.parvi.http.streams.HistoryGap;
 import dev.parvi.http.streams.HistoryQuery;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -86,7 +87,10 @@ public final class Lookups {
         var head = RequestHead.of(request, settings);
         return lookup.kind() == LookupKind.EVENTS
                 ? events(request, lookup, guard, head, answer)
-                : lookUp(head, answer, () -> guarded.after(outcome(request, lookup, answer), lookup.type(), guard));
+                : lookUp(
+                        head.timeout(),
+                        answer,
+                        () -> guarded.after(outcome(request, lookup, answer), lookup.type(), guard));
     }
 
     public CompletableFuture<HttpResponse> live(HttpRequest request, PendingAnswer answer) {
@@ -95,11 +99,11 @@ public final class Lookups {
     }
 
     private CompletableFuture<HttpResponse> lookUp(
-            RequestHead head, PendingAnswer answer, Supplier<CompletableFuture<HttpResponse>> read) {
+            Duration timeout, PendingAnswer answer, Supplier<CompletableFuture<HttpResponse>> read) {
         return admissionFilter
-                .enter(Admission.Work.UNTIMED, answer, head.timeout())
+                .enter(Admission.Work.UNTIMED, answer, timeout)
                 .thenCompose(permit -> read.get()
-                        .orTimeout(head.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                         .exceptionally(Lookups::failed));
     }
 
@@ -119,9 +123,10 @@ public final class Lookups {
                 () -> HistoryQuery.of(lookup.type(), lookup.id(), RequestHead.queryOf(request), head.lastEventId()));
         if (query.beginsWithSnapshot()) requireSnapshot(lookup, head);
         var isStream = head.wantsEventStream() && request.method().value().equals("GET");
+        var timeout = timeoutOf(query, request, head);
         if (!isStream)
             return lookUp(
-                    head,
+                    timeout,
                     answer,
                     () -> guarded.after(streams.page(query), query.type(), guard)
                             .thenApply(Answers::events));
@@ -133,11 +138,19 @@ public final class Lookups {
                     .exceptionallyCompose(failure -> Failures.cause(failure) instanceof NotServing later
                             ? CompletableFuture.completedFuture(Answers.notServing(later, ""))
                             : CompletableFuture.failedFuture(failure));
-        return lookUp(head, answer, () -> {
+        return lookUp(timeout, answer, () -> {
             if (!streams.hasCapacity()) return CompletableFuture.failedFuture(TOO_MANY_STREAMS);
-            return guarded.after(streams.check(query), query.type(), guard)
-                    .thenApply(ready -> Answers.stream(permitted.apply(streams.follow(query))));
+            return guarded.after(streams.prepare(query), query.type(), guard)
+                    .thenApply(prepared -> Answers.stream(permitted.apply(streams.follow(prepared))));
         });
+    }
+
+    /** Finding the end of a delayed feed can take longer than the default time limit. */
+    private Duration timeoutOf(HistoryQuery query, HttpRequest request, RequestHead head) {
+        return query.beginsNow()
+                        && RequestHead.single(request, "request-timeout").isEmpty()
+                ? settings.waiting().requestTimeoutMax()
+                : head.timeout();
     }
 
     private static void requireSnapshot(LookupRequest lookup, RequestHead head) {
@@ -194,7 +207,7 @@ public final class Lookups {
             return CompletableFuture.completedFuture(live.follow(request, lookup, head, answer));
         var prepared = lists.prepare(request, lookup, head, answer);
         return lookUp(
-                head,
+                head.timeout(),
                 answer,
                 () -> prepared.read(ListReads.UNSHARED)
                         .thenApply(shown -> Answers.events(shown.json().toArray())));

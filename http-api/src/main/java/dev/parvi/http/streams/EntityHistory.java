@@ -47,8 +47,13 @@ public interface EntityHistory {
      */
     CompletableFuture<Changes> changes(EntityType<?, ?> type, String cursor, int max);
 
-    /** Returns the cursor for events that are stored from now on. */
+    /** Returns a cursor after all events that were acknowledged before this call. It can take as long as the feed is delayed. */
     CompletableFuture<String> changesEnd();
+
+    /** Returns at once a cursor before all events that are acknowledged from now on. Earlier events may follow it too. */
+    default CompletableFuture<String> recentCursor() {
+        return changesEnd();
+    }
 
     /**
      * Returns the outcome of the command with this key, or an empty result if none is stored. Outcomes of acknowledged commands with events

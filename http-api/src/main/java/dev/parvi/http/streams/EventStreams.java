@@ -3,7 +3,6 @@ package dev.parvi.http.streams;
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.util.EntityName;
-import dev.parvi.entity.util.Futures;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -36,8 +35,6 @@ public final class EventStreams {
     private static final Duration SEARCH_MAX = Duration.ofSeconds(1);
 
     private static final int FEED_PAGE = 200;
-    /** The cursor of clients that need only new events. */
-    private static final String NOW = "now";
 
     private final EntityHistory history;
     private final StreamSettings settings;
@@ -69,7 +66,8 @@ public final class EventStreams {
     public CompletableFuture<byte[]> page(HistoryQuery query) {
         var max = Math.min(query.limit(), settings.pageMax());
         if (query.isFeed())
-            return search(query.type(), query.cursor(), max, System.nanoTime() + SEARCH_MAX.toNanos())
+            return cursorOf(query)
+                    .thenCompose(cursor -> search(query.type(), cursor, max, System.nanoTime() + SEARCH_MAX.toNanos()))
                     .thenApply(changes -> text.page(changes.events(), changes.next(), true, isGap(changes)));
         return read(query, max).thenApply(events -> {
             var last = events.isEmpty()
@@ -87,7 +85,7 @@ public final class EventStreams {
     /** Skips the parts of the feed that have only events of other types. */
     private CompletableFuture<EntityHistory.Changes> search(
             EntityType<?, ?> type, String cursor, int max, long endNanos) {
-        return changes(type, cursor, max)
+        return history.changes(type, cursor, max)
                 .thenComposeAsync(
                         changes -> isGap(changes) && System.nanoTime() - endNanos < 0
                                 ? search(type, changes.next(), max, endNanos)
@@ -99,16 +97,21 @@ public final class EventStreams {
         return changes.events().isEmpty() && !changes.isLast();
     }
 
-    /** Completes if a stream can start; fails like {@link #page}. */
-    public CompletableFuture<Void> check(HistoryQuery query) {
+    /**
+     * Returns the query to {@linkplain #follow(HistoryQuery) follow} if a stream can start; fails like {@link #page}. Its cursor is fixed, so a
+     * client that sees the stream open and then sends a command gets the event.
+     */
+    public CompletableFuture<HistoryQuery> prepare(HistoryQuery query) {
+        if (query.isFeed())
+            return cursorOf(query)
+                    .thenCompose(cursor ->
+                            history.changes(query.type(), cursor, 1).thenApply(changes -> query.withCursor(cursor)));
         var mayHaveGap = query.after() > 0 && query.type().retention().isDeclared();
-        if (!query.isFeed()) return mayHaveGap ? read(query, 1).thenAccept(events -> {}) : Futures.done();
-        return changes(query.type(), query.cursor(), 1).thenAccept(changes -> {});
+        return mayHaveGap ? read(query, 1).thenApply(events -> query) : CompletableFuture.completedFuture(query);
     }
 
-    private CompletableFuture<EntityHistory.Changes> changes(EntityType<?, ?> type, String cursor, int max) {
-        if (!cursor.equals(NOW)) return history.changes(type, cursor, max);
-        return history.changesEnd().thenCompose(end -> history.changes(type, end, max));
+    private CompletableFuture<String> cursorOf(HistoryQuery query) {
+        return query.beginsNow() ? history.changesEnd() : CompletableFuture.completedFuture(query.cursor());
     }
 
     /** Returns whether the node accepts another stream. */
@@ -221,7 +224,7 @@ public final class EventStreams {
     /** Returns the next page with events. Empty pages are skipped. */
     private CompletionStage<Optional<Pair<String, ByteString>>> nextChanges(EntityType<?, ?> type, String cursor) {
         if (isOver) return CompletableFuture.completedFuture(Optional.empty());
-        return changes(type, cursor, FEED_PAGE).thenCompose(changes -> {
+        return history.changes(type, cursor, FEED_PAGE).thenCompose(changes -> {
             if (!changes.events().isEmpty())
                 return CompletableFuture.completedFuture(
                         Optional.of(Pair.create(changes.next(), text.frames(changes.events(), changes.next()))));

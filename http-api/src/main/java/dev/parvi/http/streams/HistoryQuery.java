@@ -45,6 +45,15 @@ public record HistoryQuery(
         return new HistoryQuery(type, id, Parameters.number("Last-Event-ID", lastEventId), "", limit, false);
     }
 
+    /** Returns whether the client needs only new events of the type. */
+    public boolean beginsNow() {
+        return cursor.equals("now");
+    }
+
+    HistoryQuery withCursor(String other) {
+        return new HistoryQuery(type, id, after, other, limit, beginsWithSnapshot);
+    }
+
     /** Returns whether the request is for all entities of the type. */
     public boolean isFeed() {
         return id.isEmpty();

@@ -219,6 +219,17 @@ final class EventStreamsTest {
     }
 
     @Test
+    void a_feed_from_now_has_an_event_that_is_stored_before_its_first_read() {
+        history.drive("feed", 2);
+        var prepared = streams.prepare(feed("now")).join();
+        history.drive("feed", 1);
+
+        assertThat(prepared.cursor()).isEqualTo("2");
+        assertThat(ids(streams.follow(prepared).runWith(Sink.queue(), system), 1))
+                .containsExactly("3");
+    }
+
+    @Test
     void a_page_of_the_feed_is_empty_only_at_the_end_or_says_that_more_follows() {
         history.drive("feed", 1);
 

@@ -154,6 +154,12 @@ public final class NodeHistory implements EntityHistory {
     }
 
     @Override
+    public CompletableFuture<String> recentCursor() {
+        return served(
+                generation.cursors().thenCompose(cursors -> store.recentCursor().thenApply(cursors::shown)));
+    }
+
+    @Override
     public CompletableFuture<Optional<PastCommand>> outcome(
             EntityType<?, ?> type, String id, String key, String principal) {
         var entity = prefix(type) + id;

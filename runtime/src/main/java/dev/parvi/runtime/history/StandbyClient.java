@@ -149,6 +149,11 @@ public final class StandbyClient implements EntityClient, EntityHistory, AutoClo
     }
 
     @Override
+    public CompletableFuture<String> recentCursor() {
+        return ofPrimary(EntityHistory::recentCursor);
+    }
+
+    @Override
     public CompletableFuture<Optional<PastCommand>> outcome(
             EntityType<?, ?> type, String id, String key, String principal) {
         return ofPrimary(history -> history.outcome(type, id, key, principal));

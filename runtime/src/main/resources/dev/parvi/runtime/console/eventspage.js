@@ -7,6 +7,8 @@ import { moment, unreadable } from "./text.js";
 
 const POLL_INTERVAL = 1_000;
 const PAGE = 200;
+/** The node waits until the change feed has all earlier events. */
+const FEED_END_MAX = 30_000;
 const SHOWN = 200;
 
 export function EventsPage({ cluster }) {
@@ -60,7 +62,7 @@ function useFeed(types, isPaused) {
       let isMore = false;
       if (!document.hidden && !paused.current) {
         try {
-          const page = await ask(clientPath(`/${type}/events?limit=${PAGE}&cursor=${encodeURIComponent(cursor)}`), controller.signal);
+          const page = await ask(clientPath(`/${type}/events?limit=${PAGE}&cursor=${encodeURIComponent(cursor)}`), controller.signal, cursor === "now" ? FEED_END_MAX : undefined);
           const found = page.events.map((event) => ({ ...event, name: `${type}/${event.id}` }));
           next = page.next;
           isMore = found.length === PAGE;

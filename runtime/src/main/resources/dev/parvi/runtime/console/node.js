@@ -32,8 +32,8 @@ export class Failure extends Error {
 }
 
 /** Returns the node's response for this path. Throws a Failure otherwise. */
-export async function ask(path, signal) {
-  return (await exchange(path, {}, signal, ANSWER_MAX)).body;
+export async function ask(path, signal, millis = ANSWER_MAX) {
+  return (await exchange(path, {}, signal, millis)).body;
 }
 
 /** Sends a command or a query to an entity. Returns the body and the headers. */

@@ -167,7 +167,7 @@ public final class ConsumersCommand implements Callable<Integer> {
         /** Returns the response of the node. */
         private String send(ManagementClient node, String url, String consumer, String entity, long revision) {
             var name = ManagementClient.segment(consumer);
-            if (reset != null) return node.post(url, "/consumers/reset/" + name, reset);
+            if (reset != null) return node.postSlow(url, "/consumers/reset/" + name, reset);
             var path = (retry != null ? "retry/" : skip != null ? "skip/" : "force/") + name
                     + ManagementClient.entityPath(entity) + "?revision=" + revision;
             return node.post(url, "/consumers/" + path, "", isForAll() ? "not-held" : "");

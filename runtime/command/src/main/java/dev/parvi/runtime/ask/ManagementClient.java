@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
 /** The options that select a node's management port, and the client for it. */
 public final class ManagementClient {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
+    private static final Duration SLOW_ANSWER_MAX = Duration.ofSeconds(70);
     private static final Duration LIFE_SIGN_MAX = Duration.ofSeconds(2);
     private static final int OK = 200;
     /** Problem codes for mistakes of the user. All others are errors of the node. */
@@ -139,7 +140,7 @@ public final class ManagementClient {
 
     /** Returns the JSON response of the node. Throws {@link StartFailure} if there is none or it is a problem. */
     public String ask(String url, String path) {
-        return ask(url, path, HttpRequest.Builder::GET, "");
+        return ask(url, path, HttpRequest.Builder::GET, "", ANSWER_MAX);
     }
 
     /** Sends a change to the node, and returns its response. Throws {@link StartFailure} if the node refuses it. */
@@ -149,14 +150,20 @@ public final class ManagementClient {
 
     /** @param harmless the code of a problem that is returned like a response, or an empty string */
     String post(String url, String path, String body, String harmless) {
-        return ask(url, path, request -> request.POST(BodyPublishers.ofString(body)), harmless);
+        return ask(url, path, request -> request.POST(BodyPublishers.ofString(body)), harmless, ANSWER_MAX);
     }
 
-    private String ask(String url, String path, UnaryOperator<HttpRequest.Builder> method, String harmless) {
+    /** Sends a change for which the node waits until the change feed has all events. */
+    String postSlow(String url, String path, String body) {
+        return ask(url, path, request -> request.POST(BodyPublishers.ofString(body)), "", SLOW_ANSWER_MAX);
+    }
+
+    private String ask(
+            String url, String path, UnaryOperator<HttpRequest.Builder> method, String harmless, Duration timeout) {
         var asked = url + path;
         try {
             var request =
-                    method.apply(HttpRequest.newBuilder(URI.create(asked))).timeout(ANSWER_MAX);
+                    method.apply(HttpRequest.newBuilder(URI.create(asked))).timeout(timeout);
             var answer = send(request);
             if (answer.statusCode() != OK
                     && (harmless.isEmpty() || !textOf(answer.body(), "code").equals(harmless)))
