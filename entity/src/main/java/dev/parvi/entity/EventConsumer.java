@@ -31,7 +31,10 @@ public abstract class EventConsumer<E extends Message> {
         return ConsumerNames.ofClass(getClass().getSimpleName());
     }
 
-    /** Returns whether a new consumer also receives the events that were stored before it started for the first time. */
+    /**
+     * Returns whether a new consumer also receives the events that were stored before it started for the first time. In any case, it receives
+     * every event that is acknowledged after the first node that has it is ready.
+     */
     public boolean receivesOldEvents() {
         return true;
     }

@@ -62,6 +62,10 @@ final class GracefulShutdown {
                 () -> lastWrites.get().thenCompose(ended -> inStore.leave()).thenApply(left -> Done.done()));
     }
 
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
     /** Stops the consumers before the node stops serving their commands. */
     void stopFirst(Supplier<CompletableFuture<Void>> consumers) {
         add(

@@ -277,9 +277,10 @@ final class NodeStarter {
         tasks.whenUp("failure-detector-start", tasks::watchOtherMachines);
         tasks.whenUp("member-log-start", () -> MemberLog.start(system));
         tasks.whenAdmitted("warm-up-start", readiness::warmUp);
-        tasks.whenAdmitted("consumer-start", () -> {
-            up.complete(null);
-            if (settings.runsConsumers())
+        tasks.whenAdmitted("readiness-start", () -> up.complete(null));
+        tasks.whenPositioned(code, "consumer-start", () -> {
+            readiness.onPositioned();
+            if (settings.runsConsumers() && !shutdown.hasBegun())
                 tasks.consume(code, opened.purgedTypes(), all.http().limits().idBytesMax(), generation, shutdown);
         });
         tasks.backUp(shutdown);

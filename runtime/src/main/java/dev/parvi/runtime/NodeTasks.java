@@ -1,6 +1,7 @@
 package dev.parvi.runtime;
 
 import dev.parvi.core.logs.RemovalReason;
+import dev.parvi.core.positions.FirstPositions;
 import dev.parvi.core.removal.RetentionPass;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.Entity;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.cluster.Cluster;
 
@@ -83,6 +85,17 @@ final class NodeTasks {
         var unused = node.inStore().admitted().thenRun(() -> whenUp("role-check", attempt));
     }
 
+    /** Like {@link #whenAdmitted}, but first stores the {@link FirstPositions}. That can take seconds, so it has a thread of its own. */
+    void whenPositioned(ServedCode code, String name, BackgroundTask.Work start) {
+        BackgroundTask.Work attempt = () -> {
+            FirstPositions.store(new StoreAdapter(node.store()), code.consumers())
+                    .get();
+            whenUp(name, start);
+        };
+        var unused = checked.thenRun(
+                () -> termination.thenRun(PeriodicTask.inBackground("first-positions", attempt)::close));
+    }
+
     void watchOtherMachines() {
         termination.thenRun(
                 TcpFailureDetector.start(node.system(), node.settings().outboundHost())::close);
@@ -117,12 +130,14 @@ final class NodeTasks {
                 client,
                 StoreOwnership.name(node.settings(), directory),
                 generation.role().join());
-        Supplier<CompletableFuture<Void>> stopConsumers = code.consumers().isEmpty() && purged.isEmpty()
-                ? () -> CompletableFuture.completedFuture(null)
-                : start(purged, client, code, idBytesMax)::stop;
-        shutdown.stopFirst(() -> connectors.stop(stopConsumers.get()));
+        Function<Boolean, CompletableFuture<Void>> stopConsumers =
+                code.consumers().isEmpty() && purged.isEmpty()
+                        ? isGraceful -> CompletableFuture.completedFuture(null)
+                        : start(purged, client, code, idBytesMax)::stop;
+        shutdown.stopFirst(() ->
+                connectors.stop(stopConsumers.apply(ShutdownFailures.of(node).isEmpty())));
         // They must also stop after a crash of the actor system, and before their instances are closed.
-        termination.thenRun(() -> connectors.stop(stopConsumers.get()).join());
+        termination.thenRun(() -> connectors.stop(stopConsumers.apply(false)).join());
     }
 
     private Consumers start(List<String> purged, ClientWithLists client, ServedCode code, int idBytesMax) {

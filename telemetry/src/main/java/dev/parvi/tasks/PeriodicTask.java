@@ -35,11 +35,21 @@ public final class PeriodicTask implements AutoCloseable {
     public static PeriodicTask untilDone(String name, Work work) {
         var periodic = new PeriodicTask(name);
         if (periodic.task.attempt(work)) periodic.close();
-        else
-            periodic.repeat(RETRY_PAUSE, RETRY_PAUSE, () -> {
-                if (periodic.task.attempt(work)) periodic.close();
-            });
+        else periodic.retry(RETRY_PAUSE, work);
         return periodic;
+    }
+
+    /** Like {@link #untilDone}, but the first attempt runs in the background too. */
+    public static PeriodicTask inBackground(String name, Work work) {
+        var periodic = new PeriodicTask(name);
+        periodic.retry(Duration.ZERO, work);
+        return periodic;
+    }
+
+    private void retry(Duration first, Work work) {
+        repeat(first, RETRY_PAUSE, () -> {
+            if (task.attempt(work)) close();
+        });
     }
 
     private void repeat(Duration first, Duration pause, Runnable attempt) {

@@ -28,5 +28,10 @@ public interface WorkerLoop {
     /** Ends the work after what is under way. Call {@link #advance} until {@link #hasEnded}. */
     void stop();
 
+    /** Returns whether the next worker may begin: this one stores no further position, although deliveries that it has given up may still run. */
+    default boolean hasLeftPosition() {
+        return hasEnded();
+    }
+
     boolean hasEnded();
 }

@@ -149,7 +149,7 @@ public final class Positions {
                         position -> ConsumerPosition.newBuilder()
                                 .setCursor(cursor)
                                 .addAllRefused(position.getRefusedList())
-                                // The end of a delayed feed is before the events that were delivered early.
+                                // Events after the end may have been delivered early meanwhile.
                                 .putAllAhead(toEnd ? position.getAheadMap() : Map.of())
                                 .build()));
     }

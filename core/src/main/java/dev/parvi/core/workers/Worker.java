@@ -25,6 +25,9 @@ public final class Worker implements WorkerLoop {
     /** The number of entities whose hints may wait. The events of further entities are delivered from the feed. */
     public static final int HINTS_MAX = 1_000;
 
+    /** How long a worker that stops waits for its running deliveries. Its other entities wait as long. */
+    public static final Duration STOP_MAX = Duration.ofSeconds(15);
+
     private static final Duration FAILURE_PAUSE = Duration.ofSeconds(2);
 
     private final EventConsumer<?> consumer;
@@ -90,6 +93,11 @@ public final class Worker implements WorkerLoop {
     public void stop() {
         cycle.stop();
         if (tasks != null) tasks.stop();
+    }
+
+    @Override
+    public boolean hasLeftPosition() {
+        return hasEnded;
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.process.WorkerTasks;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EventConsumer;
@@ -136,7 +137,7 @@ final class WorkerRun {
     /** Begins a round of the steps. A worker that is stopping waits for its running deliveries instead, and ends. */
     void read(Tick now) {
         if (cycle.isStopping()) {
-            cycle.awaitDeliveries(now.after(SLOW), this::waitsForDeliveries, this::end);
+            cycle.awaitDeliveries(now.after(SLOW), this::waitsForDeliveries, this::awaitSlow);
             return;
         }
         polling.onReading(now);
@@ -225,10 +226,29 @@ final class WorkerRun {
         else awaitFence(log.isOutdated().thenApply(isOutdated -> !isOutdated), now, this::read);
     }
 
+    /**
+     * Waits for the slow deliveries of a worker that stops, because the next worker would repeat them. The position is stored before that too: a
+     * supervisor may not wait as long. A process continues from its journal, and a transactional consumer from its mark, so neither needs the wait.
+     */
+    private void awaitSlow(Tick now) {
+        var until = now.after(Worker.STOP_MAX.minus(SLOW));
+        if (consumer instanceof ProcessWorker || consumer instanceof TransactionalConsumer)
+            storeAll(now, cycle::reload);
+        else storeAll(now, stored -> cycle.awaitDeliveries(until, lanes::isRunning, this::end));
+    }
+
     private void end(Tick now) {
+        if (lanes.isRunning())
+            host.observer()
+                    .warn("stops with deliveries that have not ended within " + Worker.STOP_MAX.toSeconds()
+                            + " s, and the next worker repeats them");
+        storeAll(now, cycle::reload);
+    }
+
+    private void storeAll(Tick now, Consumer<Tick> then) {
         position.passPages(Tick.NEVER);
-        if (lanes.hasChanged()) store(now, cycle::reload);
-        else cycle.reload(now);
+        if (lanes.hasChanged()) store(now, then);
+        else then.accept(now);
     }
 
     private void store(Tick now, Consumer<Tick> then) {

@@ -169,7 +169,7 @@ class EarlyDeliveryTest {
         assertThat(node.received).containsExactly("s1/2");
     }
 
-    /** Cassandra's feed has its end before the events of the last seconds. */
+    /** Events are stored and delivered while a reset waits for the end of Cassandra's feed. */
     @Test
     void a_reset_to_the_end_does_not_repeat_early_events() {
         var end = node.store.feedEnd();

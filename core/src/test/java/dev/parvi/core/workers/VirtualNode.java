@@ -173,9 +173,13 @@ final class VirtualNode implements WorkerHost, WorkerHost.Observer {
         return this;
     }
 
-    VirtualNode stop() {
+    VirtualNode beginStop() {
         workers.forEach(WorkerLoop::stop);
-        pass(2);
+        return this;
+    }
+
+    VirtualNode stop() {
+        beginStop().pass(2);
         if (!workers.stream().allMatch(WorkerLoop::hasEnded)) throw new AssertionError("a worker has not ended");
         return kill();
     }

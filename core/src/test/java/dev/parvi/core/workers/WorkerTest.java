@@ -43,6 +43,26 @@ class WorkerTest {
         assertThat(node.received).containsExactly("s/1", "s/1");
     }
 
+    @Test
+    void a_worker_that_stops_waits_for_a_slow_delivery() {
+        node.reactions.put("s/1", context -> context.await(slow));
+        node.add("s", 1).add("s", 1).start().pass(0.5).beginStop().pass(14);
+
+        slow.complete(null);
+        node.stop().start().pass(1);
+        assertThat(node.received).containsExactly("s/1", "s/2");
+    }
+
+    @Test
+    void a_worker_that_stops_leaves_a_delivery_that_hangs_to_the_next_one() {
+        node.reactions.put("s/1", context -> context.await(slow));
+        node.add("s", 1).start().pass(0.5).beginStop().pass(17);
+
+        slow.complete(null);
+        node.stop().start().pass(1);
+        assertThat(node.received).containsExactly("s/1", "s/1");
+    }
+
     /** The feed of Cassandra has a part for each second, so a reader may be behind without any event to handle. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

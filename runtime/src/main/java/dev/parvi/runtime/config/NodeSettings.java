@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import dev.parvi.core.workers.Worker;
 import dev.parvi.entity.EntityType;
 import dev.parvi.http.tls.TlsFolder;
 import dev.parvi.http.tls.TlsSettings;
@@ -188,7 +189,9 @@ public record NodeSettings(
      */
     public Config forActorSystem(Config config, long frameBytes) {
         var derived = formation.derived();
-        derived.put("pekko.coordinated-shutdown.phases.before-service-unbind.timeout", drainNotice.plusSeconds(5));
+        derived.put(
+                "pekko.coordinated-shutdown.phases.before-service-unbind.timeout",
+                drainNotice.plus(Worker.STOP_MAX).plusSeconds(5));
         derived.put("pekko.coordinated-shutdown.phases.service-unbind.timeout", drainRequests.plusSeconds(5));
         var affordable = Math.min(frameBytes, Runtime.getRuntime().maxMemory() / FRAMES_IN_MEMORY);
         derived.put(FRAME_SIZE, Math.max(affordable, config.getBytes(FRAME_SIZE)));

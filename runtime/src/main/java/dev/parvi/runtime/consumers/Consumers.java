@@ -8,6 +8,7 @@ import dev.parvi.core.positions.Workers;
 import dev.parvi.core.removal.Purger;
 import dev.parvi.core.schema.StoredConsumers;
 import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.core.workers.Worker;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityType;
@@ -48,7 +49,10 @@ public final class Consumers {
     /** The events of one consumer that a node delivers at a time. Its workers share them equally. */
     private static final int DELIVERIES_MAX = 64;
 
-    /** Its phase of the shutdown has five seconds. */
+    /** How long a graceful stop waits for the last positions. Its phase of the shutdown is longer. */
+    private static final Duration HANDOVER_MAX = Worker.STOP_MAX.plusSeconds(4);
+
+    /** How long any stop waits for deliveries, turns and steps. */
     private static final Duration END_MAX = Duration.ofMillis(4_800);
 
     private static final Duration ASSIGNED_EVERY = Duration.ofMillis(500);
@@ -69,6 +73,8 @@ public final class Consumers {
     private final Hints hints;
     private final NodeTurns turns;
     private final StoreActivity activity;
+    private CompletableFuture<Void> handedOver = CompletableFuture.completedFuture(null);
+    private boolean isStopped;
     private final PeriodicTask assigning;
     private CompletableFuture<Void> ended = CompletableFuture.completedFuture(null);
 
@@ -185,6 +191,7 @@ public final class Consumers {
     }
 
     private synchronized void assign() {
+        if (isStopped) return;
         running.values().removeIf(WorkerThread::hasEnded);
         if (!running.isEmpty()) activity.refresh();
         var self = cluster.selfMember().uniqueAddress().toString();
@@ -247,20 +254,25 @@ public final class Consumers {
                 activity);
         ended = CompletableFuture.allOf(
                 ended, CompletableFuture.runAsync(worker, shared.threads()).thenCompose(done -> worker.tasksEnded()));
+        handedOver = CompletableFuture.allOf(handedOver, worker.handedOver());
         return worker;
     }
 
     /**
-     * Stops all workers. Completes when the events that are being delivered have ended, or after a few seconds; another node delivers the others
+     * Stops all workers. Completes when the events that are being delivered have ended, or after a time limit; another node delivers the others
      * again. Repeated calls have no effect.
+     *
+     * @param isGraceful false if the node ends after a failure, and must not wait for slow deliveries
      */
-    public synchronized CompletableFuture<Void> stop() {
+    public synchronized CompletableFuture<Void> stop(boolean isGraceful) {
+        isStopped = true;
         assigning.close();
         hints.close();
         running.values().forEach(WorkerThread::stop);
         running.clear();
-        return CompletableFuture.allOf(ended, turns.stop())
-                .orTimeout(END_MAX.toMillis(), TimeUnit.MILLISECONDS)
+        var work = CompletableFuture.allOf(ended, turns.stop()).orTimeout(END_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        return CompletableFuture.allOf(work, handedOver)
+                .orTimeout((isGraceful ? HANDOVER_MAX : END_MAX).toMillis(), TimeUnit.MILLISECONDS)
                 .handle((done, late) -> {
                     shared.threads().shutdownNow();
                     shared.steps().stop();

@@ -31,6 +31,8 @@ final class WorkerThread extends NodeHost implements Runnable {
     private final Map<String, Long> hinted = new ConcurrentHashMap<>();
 
     private final WorkerLoop worker;
+    private final Handover handover;
+    private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
     private final Semaphore wakeUps = new Semaphore(0);
     private volatile boolean isStopped;
     private volatile boolean hasEnded;
@@ -52,6 +54,7 @@ final class WorkerThread extends NodeHost implements Runnable {
 
         this.deliveriesMax = deliveriesMax;
 
+        this.handover = new Handover(shared.cluster(), Hints.nameOf(kind.name(), number));
         this.worker = kind.start().apply(number, this);
     }
 
@@ -82,10 +85,14 @@ final class WorkerThread extends NodeHost implements Runnable {
     @Override
     public void run() {
         try (var log = (WorkerLog) observer()) {
+            if (!handover.await(Handover.WAIT_MAX, () -> isStopped))
+                log.warn("starts without a handover after " + Handover.WAIT_MAX.toSeconds()
+                        + " s, and may repeat recent events");
             while (true) {
                 if (isStopped) worker.stop();
                 var now = now();
                 var next = advance(now);
+                if (worker.hasLeftPosition()) handOver();
                 if (worker.hasEnded()) return;
                 if (wakeUps.tryAcquire(next - now.uptime(), TimeUnit.MILLISECONDS)) wakeUps.drainPermits();
             }
@@ -93,7 +100,18 @@ final class WorkerThread extends NodeHost implements Runnable {
             Thread.currentThread().interrupt();
         } finally {
             hasEnded = true;
+            handOver();
         }
+    }
+
+    private void handOver() {
+        handover.close();
+        handedOver.complete(null);
+    }
+
+    /** Completes when the worker has stored its last position. */
+    CompletableFuture<Void> handedOver() {
+        return handedOver;
     }
 
     boolean hasEnded() {

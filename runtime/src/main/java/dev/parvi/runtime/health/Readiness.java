@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Determines whether this node should receive requests: it is a member, it is warm, it is not draining, and the shard coordinators and an entity respond. A node that was ready
+ * Determines whether this node should receive requests: it is a member, its consumers have positions, it is warm, it is not draining, and the shard coordinators and an entity respond. A node that was ready
  * tolerates a failover of other nodes: it remains ready until entities have not responded for the duration of the tolerance.
  */
 public final class Readiness {
@@ -35,6 +35,7 @@ public final class Readiness {
     private final Duration timeout;
     private final Duration tolerance;
     private volatile Verdict last = Verdict.notReady("the node is starting");
+    private volatile boolean isPositioned;
     private volatile boolean isDraining;
     private volatile boolean hasAnswered;
     private volatile long answeredNanos;
@@ -64,6 +65,11 @@ public final class Readiness {
                     .start();
     }
 
+    /** Reports that all consumers will get the events that are acknowledged from now on. */
+    public void onPositioned() {
+        isPositioned = true;
+    }
+
     /** Marks the node as not ready from now on. */
     public void drain() {
         isDraining = true;
@@ -87,6 +93,7 @@ public final class Readiness {
     private Verdict checkNow() {
         if (isDraining) return DRAINING;
         if (!isMember.getAsBoolean()) return Verdict.notReady("the node is not yet a member of the cluster");
+        if (!isPositioned) return Verdict.notReady("the first positions of new consumers are not stored yet");
         var verdict = roundTrip();
         if (verdict.isReady()) {
             answeredNanos = System.nanoTime();
