@@ -226,8 +226,9 @@ public final class StoreWriter implements AutoCloseable {
         if (catalog != null && isCopy && prefix.isEmpty()) StoredCatalog.replace(target, catalog);
         else if (catalog != null) StoredCatalog.add(target, catalog);
         catalog = null;
-        // Unlike awaitFeed, this also passes the events that the crash of an earlier attempt repeats.
-        if (isExact && progress.hasPending()) StoreRetries.get(target::feedEnd);
+        // Only feedEnd passes the events that the crash of an earlier attempt repeats.
+        if (isExact && progress.hasPending())
+            StoreRetries.get(() -> target.feedEnd().thenCompose(end -> target.awaitFeed()));
         progress.flush();
     }
 

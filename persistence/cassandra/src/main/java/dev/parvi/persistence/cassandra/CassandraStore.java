@@ -125,7 +125,7 @@ final class CassandraStore implements EventStore {
         var entityReader =
                 new EntityFeedReader(name, requests, cql, partitions, histories, conditionalWrites, lateAppends);
         this.feed = new Feed(requests, feedCql, epochs, walk, entityReader);
-        this.feedEnd = new FeedEnd(feed, epochs, watermarks);
+        this.feedEnd = new FeedEnd(requests, feedCql, feed, epochs, watermarks);
         host.every(
                 "store-watermarks",
                 FeedEnd.CHECKED_EVERY,

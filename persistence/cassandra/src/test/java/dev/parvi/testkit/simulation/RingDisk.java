@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -56,7 +57,7 @@ public final class RingDisk extends Disk {
         ring.faults().happenWhile(network::isFaulty);
         // Idle workers of the simulation sleep, but only readers close the epoch of a new event.
         ring.onEpoch(() -> {
-            if (awaitedEpochs-- > 0) console.cluster().alertAll();
+            if (awaitedEpochs-- > 0) console().cluster().alertAll();
         });
     }
 
@@ -78,6 +79,10 @@ public final class RingDisk extends Disk {
                 return result;
             });
         });
+    }
+
+    private StoreConnection console() {
+        return Objects.requireNonNull(console);
     }
 
     private EventStore openFor(SimulatedNode node) {
@@ -107,14 +112,14 @@ public final class RingDisk extends Disk {
 
     @Override
     void disconnect(SimulatedNode node) {
-        if (!node.hasCrashed()) open.get(node).close();
+        if (!node.hasCrashed()) Objects.requireNonNull(open.get(node)).close();
     }
 
     /** Repeats the request in virtual time. The copies would pause in real time. */
     @Override
     CompletableFuture<?> execute(StoreRequest request) {
         while (true) {
-            var result = loop.await(send(request, outside, console));
+            var result = loop.await(send(request, outside, console()));
             if (!(Failures.of(result) instanceof Network.Fault)) return result;
             loop.sleep(200);
         }
@@ -132,7 +137,7 @@ public final class RingDisk extends Disk {
             network.awaited(ring.faults().busyUntil() - loop.now());
             if (failure != null)
                 throw RingStores.isExpected(failure)
-                        ? new Network.Fault(Failures.cause(failure).getMessage())
+                        ? new Network.Fault(Failures.cause(failure).toString())
                         : new CompletionException(Failures.cause(failure));
             onResult(request, request.is("replay") ? replayed : result, by);
             for (var event : replayed)
@@ -143,7 +148,7 @@ public final class RingDisk extends Disk {
 
     private void onResult(StoreRequest request, @Nullable Object result, StoreConnection by) {
         if (result instanceof Appended) {
-            var append = request.append();
+            var append = Objects.requireNonNull(request.append());
             var revision = append.expectedRevision();
             reach(append.entity(), append.lastRevision(), by);
             for (var record : append.records())
@@ -262,7 +267,7 @@ public final class RingDisk extends Disk {
 
         @Override
         public void onStalled() {
-            if (loop.chance(15)) loop.after(0, () -> console.cluster().restart(node, false));
+            if (loop.chance(15)) loop.after(0, () -> console().cluster().restart(node, false));
         }
 
         @Override

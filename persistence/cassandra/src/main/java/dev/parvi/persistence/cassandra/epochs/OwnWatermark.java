@@ -61,10 +61,13 @@ public final class OwnWatermark {
      * @param inEpoch returns the append with this epoch or a later one
      */
     public CompletableFuture<AppendId> begin(Epochs.Seen seen, LongFunction<AppendId> inEpoch) {
+        // An owner that is not listed as active yet, or any more, must read the epoch after it is. FeedEnd has not
+        // waited for it.
+        if (seen.current() > storedEpoch + Watermark.REACH)
+            return store(seen).thenCompose(stored -> epochs.read()).thenCompose(later -> begin(later, inEpoch));
         AppendId append;
         synchronized (this) {
-            if (claimed.epoch() == Watermark.FINAL)
-                return CompletableFuture.failedFuture(new NotServing("the store is closed"));
+            if (claimed.isFinal()) return CompletableFuture.failedFuture(new NotServing("the store is closed"));
             append = inEpoch.apply(Math.max(seen.current(), claimed.epoch() + 1));
             pending.merge(append, 1, Integer::sum);
             lastAppendEpoch = Math.max(lastAppendEpoch, seen.current());
@@ -130,7 +133,8 @@ public final class OwnWatermark {
             exceptions = List.copyOf(unconfirmed);
         }
         if (next.epoch() == storedEpoch) return Futures.done();
-        var listing = next.epoch() == Watermark.FINAL
+        // FeedEnd must find an owner whose unconfirmed appends may still land.
+        var listing = next.isFinal() && next.lastUnconfirmed() == 0
                 ? cql.removeActive(self, next.epoch())
                 : cql.addActive(self, next.epoch());
         return Requests.forEach(

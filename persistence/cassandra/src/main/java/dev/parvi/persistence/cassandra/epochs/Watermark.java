@@ -12,6 +12,10 @@ public record Watermark(long epoch, long lastUnconfirmed) {
     /** The epoch in the watermark of a store that has closed. Stored data depends on it. */
     static final long FINAL = 1L << 40;
 
+    public boolean isFinal() {
+        return epoch == FINAL;
+    }
+
     /** Returns whether all appends of this epoch are confirmed. */
     public boolean covers(long announcedIn) {
         return lastUnconfirmed < announcedIn && announcedIn <= epoch;

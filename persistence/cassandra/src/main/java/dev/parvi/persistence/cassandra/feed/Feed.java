@@ -40,7 +40,7 @@ public final class Feed {
     private static final int EVENTS_A_READ = 150;
 
     private static final int READS_MAX = 200;
-    private static final long PAUSE_MILLIS = 100;
+    static final long PAUSE_MILLIS = 100;
 
     /** {@link #next} reads a partition for each epoch, so it does not serve a reader that is further behind. */
     private static final long EPOCHS_AHEAD_MAX = 2 * Epochs.OPEN;
@@ -86,7 +86,7 @@ public final class Feed {
                         hasMarks(seen.open(), seen.current()).thenApply(found -> found ? "" : "" + seen.current()));
     }
 
-    private CompletableFuture<Boolean> hasMarks(long firstEpoch, long lastEpoch) {
+    CompletableFuture<Boolean> hasMarks(long firstEpoch, long lastEpoch) {
         if (firstEpoch > lastEpoch) return CompletableFuture.completedFuture(false);
         var known = markedEpoch.get();
         if (firstEpoch <= known && known <= lastEpoch) return CompletableFuture.completedFuture(true);

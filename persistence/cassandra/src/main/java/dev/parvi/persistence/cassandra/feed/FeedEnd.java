@@ -5,18 +5,25 @@ import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventStore.Slices;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
+import dev.parvi.persistence.cassandra.epochs.FeedCql;
+import dev.parvi.persistence.cassandra.epochs.Mark;
 import dev.parvi.persistence.cassandra.epochs.Watermark;
 import dev.parvi.persistence.cassandra.epochs.Watermarks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 
 /**
  * Finds a cursor behind all acknowledged events, which none of them follows later.
  *
- * <p>Closing the open epochs is not enough after a crash. No watermark covers the last appends of the failed owner, so their first reader announces
+ * <p>Usually it ends the current epoch, and waits until the watermarks of all owners have passed it. No append of that epoch is under way then. If
+ * a watermark does not follow, or nodes of an earlier release write, it waits until the epoch is closed, which takes five seconds.
+ *
+ * <p>Even that is not enough after a crash. No watermark covers the last appends of the failed owner, so their first reader announces
  * them again, perhaps months later. They are therefore read now, and the cursor is taken behind these announcements. Thread-safe.
  */
 public final class FeedEnd {
@@ -26,6 +33,11 @@ public final class FeedEnd {
     private static final int PAGE = 5_000;
     private static final int SHARED_MAX = 100;
 
+    /** The announcements of each slice among which those of an earlier release are looked for. */
+    private static final int SAMPLE = 60;
+
+    private final Requests requests;
+    private final FeedCql cql;
     private final Feed feed;
     private final Epochs epochs;
     private final Watermarks watermarks;
@@ -34,18 +46,60 @@ public final class FeedEnd {
     /** Closed epochs, including both ends. */
     private record Range(long first, long last) {}
 
-    public FeedEnd(Feed feed, Epochs epochs, Watermarks watermarks) {
+    public FeedEnd(Requests requests, FeedCql cql, Feed feed, Epochs epochs, Watermarks watermarks) {
+        this.requests = requests;
+        this.cql = cql;
         this.feed = feed;
         this.epochs = epochs;
         this.watermarks = watermarks;
     }
 
-    /** The owners are read first: the announcements for an owner that is retired by then precede the first wait. */
     public CompletableFuture<String> find() {
+        return epochs.read()
+                .thenCompose(first -> feed.hasMarks(first.open(), first.current())
+                        .thenCompose(isBusy ->
+                                isBusy ? awaitPassed(first.current(), first) : CompletableFuture.completedFuture(false))
+                        .thenCompose(isPassed ->
+                                isPassed ? CompletableFuture.completedFuture(first.current() + 1) : awaitClosed()))
+                .thenApply(end -> FeedCursor.end(end).toString());
+    }
+
+    /** Returns whether all owners pass the epoch before two more have ended. */
+    private CompletableFuture<Boolean> awaitPassed(long epoch, Epochs.Seen seen) {
+        if (seen.current() > epoch + 2) return CompletableFuture.completedFuture(false);
+        var passed = seen.current() > epoch ? havePassed(epoch, seen) : CompletableFuture.completedFuture(false);
+        return passed.thenCompose(havePassed -> havePassed
+                ? hasOnlyOwnMarks(epoch)
+                : epochs.move(seen)
+                        .thenCompose(moved -> requests.host().after(Feed.PAUSE_MILLIS))
+                        .thenCompose(paused -> epochs.read())
+                        .thenCompose(later -> awaitPassed(epoch, later)));
+    }
+
+    /** An unconfirmed append of an open epoch could still land there, before the cursor. */
+    private CompletableFuture<Boolean> havePassed(long epoch, Epochs.Seen seen) {
         return watermarks
                 .activeOwners()
-                .thenCompose(owners -> feed.awaitStored().thenCompose(end -> behindFailed(owners, end)))
-                .thenApply(end -> FeedCursor.end(end).toString());
+                .thenCompose(owners -> Requests.forEach(owners, owner -> watermarks.reaching(owner, epoch)))
+                .thenApply(all -> all.stream()
+                        .flatMap(Optional::stream)
+                        .allMatch(watermark -> watermark.epoch() >= epoch && !seen.finds(watermark.lastUnconfirmed())));
+    }
+
+    /** Returns false if an earlier release has written lately, or a failure has caused a repetition. */
+    private CompletableFuture<Boolean> hasOnlyOwnMarks(long epoch) {
+        var recent =
+                LongStream.rangeClosed(epoch - Epochs.OPEN, epoch + 2).boxed().toList();
+        return Requests.forEach(recent, each -> requests.sendForAll(cql.findFirstMarks(each, SAMPLE)))
+                .thenApply(marks ->
+                        marks.stream().flatMap(List::stream).map(Mark::of).noneMatch(Mark::hasTime));
+    }
+
+    /** The owners are read first: the announcements for an owner that is retired by then precede the first wait. */
+    private CompletableFuture<Long> awaitClosed() {
+        return watermarks
+                .activeOwners()
+                .thenCompose(owners -> feed.awaitStored().thenCompose(end -> behindFailed(owners, end)));
     }
 
     /** Reads the last appends of failed owners while their announcements are kept, although no reader may have asked for the end. */
@@ -69,7 +123,10 @@ public final class FeedEnd {
     private CompletableFuture<Boolean> readUncovered(UUID owner, long lastClosed) {
         return watermarks.reaching(owner, lastClosed).thenCompose(found -> {
             var watermark = found.orElse(null);
-            if (watermark == null || watermark.epoch() >= lastClosed) return CompletableFuture.completedFuture(false);
+            if (watermark == null) return CompletableFuture.completedFuture(false);
+            if (watermark.isFinal() && watermark.lastUnconfirmed() <= lastClosed)
+                return watermarks.retire(owner, watermark).thenApply(retired -> false);
+            if (watermark.epoch() >= lastClosed) return CompletableFuture.completedFuture(false);
             var reach = watermark.epoch() + Watermark.REACH;
             return read(new Range(watermark.epoch() + 1, Math.min(reach, lastClosed)))
                     .thenCompose(read -> reach <= lastClosed ? watermarks.retire(owner, watermark) : Futures.done())

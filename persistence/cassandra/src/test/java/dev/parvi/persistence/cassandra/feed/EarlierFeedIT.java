@@ -38,6 +38,7 @@ final class EarlierFeedIT {
         }
         try (var store = OneNode.open(url)) {
             var later = FeedReader.from(store, get(store.feedEnd()), 100);
+            get(store.awaitFeed());
             var reader = FeedReader.from(store, get(store.recentCursor()), 100);
             assertThat(new StoreClient(store).replay("a/read")).hasSize(2);
             for (var loads = 0; loads < 2; loads++) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Counts the statements that watermarks take. */
+/** Counts the statements and the virtual time that watermarks take. */
 final class RingCostsTest {
     private final BlockingRing simulated = new BlockingRing(50_000);
     private final SimulatedRing ring = simulated.ring;
@@ -46,6 +46,17 @@ final class RingCostsTest {
         ring.countsByPartition().forEach((partition, statements) -> {
             if (partition.table().equals("meta")) assertThat(statements).isEqualTo(epochs);
         });
+    }
+
+    /** Released Java clients give each attempt five seconds. */
+    @Test
+    void the_end_of_a_busy_feed_is_found_without_closing_its_epochs() {
+        for (var n = 0; n < 3; n++) new StoreClient(simulated.open()).append("a/" + n, 0, "w", "event");
+        var begun = simulated.loop.now();
+
+        get(simulated.open().feedEnd());
+
+        assertThat(simulated.loop.now() - begun).isLessThan(2_000);
     }
 
     private long count(String text) {

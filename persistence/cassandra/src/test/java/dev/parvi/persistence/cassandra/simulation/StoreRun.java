@@ -82,7 +82,7 @@ final class StoreRun {
             var node = loop.oneOf(nodes);
             if (loop.chance(5)) restart(node);
             else if (hasFaults && loop.chance(15)) fault(node);
-            else if (loop.chance(4)) call(node, () -> addReader(node));
+            else if (loop.chance(8)) call(node, () -> addReader(node));
             else {
                 act(node, loop.oneOf(entities));
                 // Two owners of one entity at once are a failure.
