@@ -86,12 +86,6 @@ public final class UnfencedProvider implements EventStore.Provider {
         });
     }
 
-    private record FolderSettings(String data) {
-        static FolderSettings from(Config config) {
-            return new FolderSettings(config.getString("parvi.node.data"));
-        }
-    }
-
     /** The other implementation. */
     interface Replacement {
         Object call(EventStore real, Object[] arguments);
