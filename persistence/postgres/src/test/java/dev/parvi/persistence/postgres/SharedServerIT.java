@@ -118,7 +118,8 @@ final class SharedServerIT {
                         .map(Risk::getWhat)
                         .anyMatch(what ->
                                 what.matches("process \\d+ of the role parvi .parvi-test. .* at least \\d+ s old.*")));
-        assertThat(get(node.feed(Slices.ALL, "t/", get(node.feedEnd()), 10)).delayMillis())
+        assertThat(get(node.feed(Slices.ALL, "t/", get(node.recentCursor()), 10))
+                        .delayMillis())
                 .isPositive();
     }
 

@@ -164,7 +164,7 @@ final class PlainAppendsIT {
                 self.complete(old);
                 assertThat(get(old.recover("a"))).isEqualTo(1);
                 moveEpoch();
-                get(old.feedEnd());
+                get(old.recentCursor());
                 assertThat(new StoreClient(old).append("a", 1, "old", "stale")).isEqualTo(new Fenced(3));
                 assertThat(new StoreClient(next).records("a")).containsExactly("one", "two", "three");
             }

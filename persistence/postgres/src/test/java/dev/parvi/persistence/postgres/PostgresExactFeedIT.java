@@ -2,10 +2,10 @@ package dev.parvi.persistence.postgres;
 
 import com.typesafe.config.Config;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.SharedFeedConformance;
+import dev.parvi.persistence.ExactFeedConformance;
 
-final class PostgresSharedFeedIT extends SharedFeedConformance {
-    private final Config config = Stores.emptied(Stores.shared(), "shared_feed");
+final class PostgresExactFeedIT extends ExactFeedConformance {
+    private final Config config = Stores.emptied(Stores.shared(), "exact_feed");
 
     @Override
     protected EventStore open() {

@@ -4,14 +4,14 @@ import static dev.parvi.persistence.StoreClient.get;
 
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.SharedFeedConformance;
+import dev.parvi.persistence.ExactFeedConformance;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 
 /** Uses the real length of epochs. With shorter ones, a busy machine would look like a failed node. */
 @Order(2)
-final class CassandraSharedFeedIT extends SharedFeedConformance {
+final class CassandraExactFeedIT extends ExactFeedConformance {
     private final String url = OneNode.emptyUrl(getClass());
 
     @Override

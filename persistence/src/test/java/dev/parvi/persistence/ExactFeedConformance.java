@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The part of the conformance suite in which several processes use one store, and its feed must have each event exactly once. */
-public abstract class SharedFeedConformance {
+public abstract class ExactFeedConformance {
     private static final List<String> ENTITIES = List.of("a/first", "a/later", "a/removed");
 
     /** Opens the store for one more process. The store is empty at the start of a test. */

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.ExactFeedConformance;
 import dev.parvi.persistence.FeedConformance;
 import dev.parvi.persistence.FeedReader;
-import dev.parvi.persistence.SharedFeedConformance;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class RingSharedFeedTest extends SharedFeedConformance {
+final class RingExactFeedTest extends ExactFeedConformance {
     private final BlockingRing ring = new BlockingRing(50_000);
 
     @Override

@@ -1,12 +1,12 @@
 package dev.parvi.persistence.sqlite;
 
 import dev.parvi.persistence.EventStore;
-import dev.parvi.persistence.SharedFeedConformance;
+import dev.parvi.persistence.ExactFeedConformance;
 import dev.parvi.persistence.StoreSettings;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
-final class SqliteSharedFeedTest extends SharedFeedConformance {
+final class SqliteExactFeedTest extends ExactFeedConformance {
     @TempDir
     Path folder = Path.of("");
 
