@@ -20,7 +20,7 @@ import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
 import dev.parvi.persistence.cassandra.connection.StoreHost;
-import dev.parvi.persistence.cassandra.connection.StoreThreads;
+import dev.parvi.persistence.cassandra.connection.ThreadedHost;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.epochs.FeedCql;
 import dev.parvi.persistence.cassandra.epochs.OwnWatermark;
@@ -173,7 +173,7 @@ final class CassandraStore implements EventStore {
             schema.warnOfSlowLists();
             ring.requireSameVotingReplicas();
             ring.warnOfRisks();
-            var threads = new StoreThreads(clocks, settings.readers());
+            var threads = new ThreadedHost(clocks, settings.readers());
             var store = new CassandraStore(keyspace, session, common, settings, threads);
             new PartitionSizes(session, keyspace).watch(threads.timer());
             return store;

@@ -12,7 +12,7 @@ import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.StoreSettings;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import dev.parvi.persistence.cassandra.connection.Clocks;
-import dev.parvi.persistence.cassandra.connection.StoreThreads;
+import dev.parvi.persistence.cassandra.connection.ThreadedHost;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import dev.parvi.persistence.cassandra.server.CassandraOptions;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
@@ -97,7 +97,7 @@ public final class OneNode {
         execute("UPDATE " + keyspace + ".feed_epoch SET current = " + next + ", first = " + Math.max(1, next - kept)
                 + " WHERE feed = 0 IF current > 0");
         // Stores take this long to notice.
-        StoreThreads.pause(Epochs.RECENT.toMillis()).join();
+        ThreadedHost.pause(Epochs.RECENT.toMillis()).join();
     }
 
     public static long epoch(String keyspace) {

@@ -14,7 +14,7 @@ import dev.parvi.persistence.cassandra.InterceptedSession;
 import dev.parvi.persistence.cassandra.InterceptedStore;
 import dev.parvi.persistence.cassandra.OneNode;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
-import dev.parvi.persistence.cassandra.connection.StoreThreads;
+import dev.parvi.persistence.cassandra.connection.ThreadedHost;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -58,7 +58,7 @@ final class OwnedEntitiesIT {
             assertThat(get(owner.recentHead("log"))).isEqualTo(2);
 
             get(other.append(appendOf("log", 2, "other", "three")));
-            get(StoreThreads.pause(Fences.SHARED_FOR.toMillis()));
+            get(ThreadedHost.pause(Fences.SHARED_FOR.toMillis()));
 
             assertThat(get(owner.recentHead("log"))).isEqualTo(3);
         }

@@ -16,13 +16,13 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The host of a store outside the simulation. */
-public final class StoreThreads implements StoreHost {
+public final class ThreadedHost implements StoreHost {
     private final Clocks clocks;
     private final ExecutorService readers;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("parvi-store-timer"));
 
-    public StoreThreads(Clocks clocks, int readerCount) {
+    public ThreadedHost(Clocks clocks, int readerCount) {
         this.clocks = clocks;
         this.readers = Executors.newFixedThreadPool(readerCount, Daemons.numbered("parvi-store-reader"));
     }
