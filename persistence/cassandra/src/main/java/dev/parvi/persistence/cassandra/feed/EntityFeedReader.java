@@ -128,12 +128,20 @@ public final class EntityFeedReader {
                 });
     }
 
-    /** Ensures that the last plain append is delivered completely or not at all. */
+    /**
+     * Ensures that the last plain append is delivered completely or not at all. Its events also seem to be missing if a takeover has just written them
+     * again, so the read ends only if the term is unchanged.
+     */
     private CompletableFuture<Void> makeCertain(Reading reading, PartitionState partition) {
         return conditionalWrites.findAdded(reading.part.entity, partition).thenCompose(added -> {
-            reading.certain = partition.term().timestamp(partition.head());
-            reading.isOver = added.isEmpty();
-            return read(reading);
+            if (!added.isEmpty()) {
+                reading.certain = partition.term().timestamp(partition.head());
+                return read(reading);
+            }
+            return partitions.at(reading.part.entity, reading.bucket).thenCompose(now -> {
+                reading.isOver = now.term().equals(partition.term());
+                return read(reading);
+            });
         });
     }
 

@@ -27,4 +27,7 @@ public class RingClient {
 
     /** Called when an append will arrive many seconds late, so that the process can fail meanwhile. */
     public void onStalled() {}
+
+    /** Called when the feed reads a history, so that another process can change it meanwhile. */
+    public void onFeedRead(String entity) {}
 }

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.EventStore.Slices;
+import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.ExactFeedConformance;
 import dev.parvi.persistence.FeedConformance;
 import dev.parvi.persistence.FeedReader;
 import dev.parvi.persistence.StoreClient;
+import dev.parvi.persistence.cassandra.InterceptedSession;
 import dev.parvi.persistence.cassandra.epochs.Epochs;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,6 +26,31 @@ final class RingExactFeedTest extends ExactFeedConformance {
     @Override
     protected void failDuring(List<Append> appends, Runnable meanwhile) {
         ring.failDuring(appends, meanwhile);
+    }
+
+    @Test
+    void an_append_of_several_events_is_delivered_although_a_takeover_writes_it_again_during_the_read() {
+        var owner = open();
+        var cursor = owner.feedEnd().join();
+        new StoreClient(owner).append("a/1", 0, "w", "1");
+        new StoreClient(owner).append("a/1", 1, "w", "2", "3");
+        owner.awaitFeed().join();
+        var next = ring.stores.open(ring.ring, new RingClient(ring.loop));
+        var overtaken = ring.stores.open(
+                ring.ring,
+                new RingClient(ring.loop),
+                real -> InterceptedSession.sending(
+                        real,
+                        request -> RingRequest.allOf(request).get(0).kind().text.contains("plain, WRITETIME(record)")
+                                ? next.recover("a/1").thenCompose(head -> real.executeAsync(request))
+                                : real.executeAsync(request)));
+
+        var page = ring.loop.await(overtaken.feed(Slices.ALL, "", cursor, 100)).join();
+
+        assertThat(next.mayGetLateAppend("a/1"))
+                .as("the takeover has not happened")
+                .isFalse();
+        assertThat(page.events()).extracting(StoredEvent::revision).containsExactly(1L, 2L, 3L);
     }
 
     @Test

@@ -66,6 +66,8 @@ final class RingSession {
     }
 
     private CompletableFuture<AsyncResultSet> read(RingRead read) {
+        if (read.request().kind().text.endsWith("number >= ? LIMIT ?"))
+            client.onFeedRead(read.request().statement().getString(0));
         return send(
                 faults.delay(),
                 answer -> ring.read(

@@ -146,7 +146,7 @@ final class StoreRun {
     }
 
     private StoreUser newNode() {
-        return new StoreUser(
+        var created = new StoreUser(
                 "n" + ++started,
                 ring,
                 stores,
@@ -154,6 +154,19 @@ final class StoreRun {
                 node -> loop.after(loop.below(100), () -> {
                     if (isFaulty && loop.chance(70)) fault(node);
                 }));
+        created.whenFeedReads(entity -> {
+            if (isFaulty && loop.chance(50)) loop.after(loop.below(12), () -> overtake(created, entity));
+        });
+        return created;
+    }
+
+    /** Lets another node use the entity between two statements of a reader. */
+    private void overtake(StoreUser reading, String entity) {
+        if (!isFaulty || !reading.isRunning()) return;
+        reading.pause(loop.below(50));
+        var other = loop.oneOf(nodes.stream().filter(node -> node != reading).toList());
+        if (loop.chance(50)) call(other, () -> other.load(entity));
+        else act(other, entity);
     }
 
     /** A failure at the time of the start may repeat recent events, also for a new reader. */

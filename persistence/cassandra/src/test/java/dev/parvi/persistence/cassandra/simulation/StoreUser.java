@@ -24,6 +24,7 @@ final class StoreUser extends RingClient {
     private final EventStore store;
     private final Consumer<StoreUser> onStalled;
     private final Map<String, Long> loaded = new HashMap<>();
+    private Consumer<String> onFeedRead = entity -> {};
     private long pausedUntil;
     private long cutUntil;
     private long clockError;
@@ -131,6 +132,15 @@ final class StoreUser extends RingClient {
 
     void setClockError(long millis) {
         clockError = millis;
+    }
+
+    void whenFeedReads(Consumer<String> listener) {
+        onFeedRead = listener;
+    }
+
+    @Override
+    public void onFeedRead(String entity) {
+        onFeedRead.accept(entity);
     }
 
     void end() {
