@@ -219,8 +219,12 @@ final class StoreRun {
         for (var entity : entities)
             if (loop.chance(50)) insist(node -> loop.chance(50) ? node.load(entity) : node.read(entity));
         drain();
-        // A reader that meets an event of a failed node has it announced again.
-        if (hasFaults) drain();
+        // A reader that meets an event of a failed node has it announced again, and may then meet the next one.
+        for (var isAtRest = !hasFaults; !isAtRest; ) {
+            var shown = ledger.shown();
+            drain();
+            isAtRest = ledger.shown().equals(shown);
+        }
         readers.forEach(CheckingReader::forbidRepetitions);
     }
 
