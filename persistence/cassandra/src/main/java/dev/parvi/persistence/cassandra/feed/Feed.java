@@ -129,7 +129,7 @@ public final class Feed {
         });
     }
 
-    /** Callers know of a new event, which has an announcement. Any other announcement may be that of a fenced append, so the events decide then. */
+    /** Callers know of a new event, which has an announcement. Any other announcement may belong to a fenced append, so the events decide then. */
     private CompletableFuture<Long> firstOf(List<Mark> marks, long start) {
         if (marks.size() <= 1)
             return CompletableFuture.completedFuture(

@@ -33,7 +33,7 @@ public final class FeedEnd {
     private static final int PAGE = 5_000;
     private static final int SHARED_MAX = 100;
 
-    /** The announcements of each slice among which those of an earlier release are looked for. */
+    /** How many announcements of each slice are read to detect a writer of an earlier release. */
     private static final int SAMPLE = 60;
 
     private final Requests requests;
