@@ -14,6 +14,7 @@ import dev.parvi.runtime.config.NodeSettings;
 import dev.parvi.runtime.consumers.Consumers;
 import dev.parvi.runtime.health.Probe;
 import dev.parvi.runtime.outputs.Webhooks;
+import dev.parvi.sharding.ListedMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,7 @@ record ServedCode(
         var roles = new ArrayList<>(IndexBuilder.roles(entities));
         roles.addAll(RetentionTask.roles(types()));
         roles.addAll(OldReleases.ROLES);
+        roles.add(ListedMembers.RELEASE_ROLE);
         if (settings.consumerWorkers() > DeliveryStore.WORKERS) roles.add(Consumers.DIVISION_ROLE);
         if (settings.runsConsumers()) roles.addAll(Consumers.roles(consumers, types()));
         return roles;

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -38,6 +39,7 @@ final class NodeEntities implements ProcessOwner {
     private final Ownership ownership;
     private final LongSupplier generation;
     private final Predicate<ActorRef> isListed;
+    private final BooleanSupplier hasEarlierNodes;
     private volatile ShardedEntities.Turns turns = new ShardedEntities.Turns() {};
     private final Quarantine quarantine;
     private final LiveEntities live = new LiveEntities();
@@ -55,7 +57,9 @@ final class NodeEntities implements ProcessOwner {
             DeliveryStore store,
             Ownership ownership,
             LongSupplier generation,
-            Predicate<ActorRef> isListed) {
+            Predicate<ActorRef> isListed,
+            BooleanSupplier hasEarlierNodes) {
+        this.hasEarlierNodes = hasEarlierNodes;
         this.store = store;
         this.settings = settings;
         this.throughShardEveryNanos = settings.passivateAfter().toNanos() / THROUGH_SHARD_FRACTION;
@@ -178,6 +182,11 @@ final class NodeEntities implements ProcessOwner {
     @Override
     public boolean isRunning(String process, ProcessState state) {
         return turns.isRunning(process, state);
+    }
+
+    @Override
+    public boolean hasEarlierNodes() {
+        return hasEarlierNodes.getAsBoolean();
     }
 
     void listen(ShardedEntities.EventListener listener) {

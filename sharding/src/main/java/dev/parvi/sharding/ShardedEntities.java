@@ -88,7 +88,8 @@ public final class ShardedEntities implements EntityClient {
             Ownership ownership,
             LongSupplier generation) {
         var listed = new ListedMembers(Cluster.get(system), ownership);
-        var node = new NodeEntities(settings, archive, store, ownership, generation, listed::hasNodeOf);
+        var node = new NodeEntities(
+                settings, archive, store, ownership, generation, listed::hasNodeOf, listed::hasEarlierNodes);
         entities.forEach(entity -> EntityRegistry.ID.get(system).add(entity.type()));
         var regions = entities.stream()
                 .collect(Collectors.toUnmodifiableMap(
@@ -128,6 +129,11 @@ public final class ShardedEntities implements EntityClient {
                         node::isListed,
                         EntityActor.isOurs(entity.type().name())),
                 EntityStop.STOP);
+    }
+
+    /** Returns whether a node of the last release is a member. */
+    public boolean hasEarlierNodes() {
+        return node.hasEarlierNodes();
     }
 
     @Override

@@ -12,6 +12,11 @@ public interface ProcessOwner {
         return true;
     }
 
+    /** Returns whether the cluster has a node of the last release, which does not count the inputs of steps. */
+    default boolean hasEarlierNodes() {
+        return false;
+    }
+
     /** Returns whether a node runs the current turn of the process, or has queued it. */
     default boolean isRunning(String process, ProcessState state) {
         return false;
