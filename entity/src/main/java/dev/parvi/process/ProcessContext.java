@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Retry;
+import dev.parvi.entity.StepFailed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -208,6 +210,29 @@ public interface ProcessContext extends EntityClient {
         throw new UnsupportedOperationException("this context has no steps with an undo");
     }
 
+    /**
+     * Runs the undo of a step that has given up. Its request may have taken effect, so a function that catches {@link StepFailed} calls this method or
+     * {@link #keep}. Otherwise {@code Get} lists the step under {@code unsettled} after the run, unless it was {@linkplain StepFailed#isRefused refused}.
+     *
+     * <pre>{@code
+     * catch (StepFailed failed) { process.undo(failed); chargeOtherCard(); }  // right
+     * catch (StepFailed failed) { chargeOtherCard(); }                        // wrong: both cards may be charged
+     * }</pre>
+     *
+     * <p>The process is held if the exception is not from one of its steps, if that step has no undo, or if the undo fails.
+     */
+    default void undo(StepFailed failure) {
+        throw new UnsupportedOperationException("this context has no steps with an undo");
+    }
+
+    /**
+     * Says that the function accounts for the effect of a step that has given up, for example by asking the provider about {@link StepFailed#key}. The
+     * undo still runs if the process fails later. A release may add this call without a marker.
+     *
+     * <p>The process is held if the exception is not from one of its steps.
+     */
+    default void keep(StepFailed failure) {}
+
     /** Starts a step without a result, and does not wait for it. */
     default Task<Void> startStep(String name, Object input, Retry retry, Action code) {
         return startStep(name, input, void.class, retry, withoutResult(code));
@@ -250,6 +275,20 @@ public interface ProcessContext extends EntityClient {
      * returns its future, or if it has more than 1,000 tasks at once.
      */
     default <T> Task<T> startChild(Supplier<? extends CompletableFuture<T>> run) {
+        throw new UnsupportedOperationException("this context has no tasks");
+    }
+
+    /**
+     * Starts another process, and registers its undo. The undo gets the result of a child that has completed, when its task is cancelled or this
+     * process fails. A child that has not completed runs its own compensations.
+     *
+     * <pre>{@code
+     * process.startChild(() -> BookingClient.of(process).run(id, request), booked -> rooms.release(booked.getRoom(), stay));
+     * }</pre>
+     *
+     * @param undo is no step, but code like a {@linkplain #onFailure compensation}: it calls other systems through steps
+     */
+    default <T> Task<T> startChild(Supplier<? extends CompletableFuture<T>> run, Consumer<? super T> undo) {
         throw new UnsupportedOperationException("this context has no tasks");
     }
 
@@ -330,7 +369,8 @@ public interface ProcessContext extends EntityClient {
 
     /**
      * Ends this run of the function as a return does, and begins another one with an empty journal: {@code return process.continueWith(next)}. Signals
-     * that wait and callers stay. Compensations and markers do not, and steps get new keys.
+     * that wait and callers stay. Compensations and markers do not, and a repeated step gets a new key. If the process was cancelled during this run, its
+     * compensations run instead.
      *
      * <p>The process is held if the request has another type or more than 448 KiB, or if a compensation calls this method.
      *
@@ -426,7 +466,7 @@ public interface ProcessContext extends EntityClient {
 
     /**
      * Marks a change of the code: {@code if (process.isAfter("fraud-check")) ...}. Returns false if the process has passed this place with code that
-     * lacked the marker. A process gets one answer for each name. To change the later passes of a loop, add the pass: {@code "tax-" + period}.
+     * lacked the marker. Each run gets one answer for each name. To change the later passes of a loop, add the pass: {@code "tax-" + period}.
      */
     boolean isAfter(String change);
 

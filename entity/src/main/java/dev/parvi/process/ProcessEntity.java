@@ -18,6 +18,7 @@ import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.process.journal.ProcessWaits;
 import dev.parvi.process.journal.TaskReports;
 import dev.parvi.process.journal.Tasks;
+import dev.parvi.process.journal.Unsettled;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
 import dev.parvi.protobuf.ProcessEvent;
@@ -95,7 +96,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
 
     private List<ProcessEvent> eventsOf(String rpc, ProcessWaits waits, Message request, CommandContext context) {
         var state = waits.state();
-        var journal = new JournalWrites(type(), waits);
+        var journal = new JournalWrites(type(), waits, owner);
         return switch (rpc) {
             case ProcessService.RUN -> journal.start(request, context);
             case ProcessService.CANCEL -> waits.cancel();
@@ -154,6 +155,8 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                 .setStartedAt(state.getStartedAt())
                 .setWaitsFor(state.getProgress())
                 .setHeld(state.getHold().getReason())
+                .addAllUnsettled(Unsettled.shown(state))
+                .setUnsettledTotal(state.getUnsettledTotal())
                 .setCancelRequested(state.getCancelRequested());
         var awaited = state.getWait().getCall();
         if (awaited.hasJoin()) info.setWaitsFor(Tasks.describeWait(state));
@@ -187,7 +190,7 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
     private static ProcessInterest interest(ProcessState state, String child) {
         var passesCancellation = state.getStatus() == Status.RUNNING
                 && state.getCallsList().stream()
-                        .anyMatch(call -> !call.getCompensates()
+                        .anyMatch(call -> Calls.isCancellable(call)
                                 && call.getName().equals(Calls.nameOf(ProcessService.RUN, child)));
         return passesCancellation
                 ? ProcessInterest.newBuilder()

@@ -5,7 +5,8 @@ package dev.parvi.process;
  * or {@link #join} it.
  *
  * <p>No task outlives its run. When the function returns, it cancels the tasks that have only lost a {@code first}, and joins all others. When it fails
- * or is cancelled, all tasks are cancelled before the compensations.
+ * or is cancelled, all tasks are cancelled before the compensations. {@code Get} lists a task under {@code unsettled} if its effect may stand, and it was
+ * neither joined nor undone.
  *
  * <p>Keep a task in a local variable. Using it on another thread, in a step, or in the code that {@code all} or {@code forEach} runs for an item
  * holds the process.
@@ -14,17 +15,18 @@ public non-sealed interface Task<T> extends Awaitable {
     /**
      * Waits for the result.
      *
-     * @throws dev.parvi.entity.StepFailed if the step has given up, or {@link #cancel} has returned true
+     * @throws dev.parvi.entity.StepFailed if the step has given up or was interrupted by {@link #cancel}, or the task was undone
      * @throws dev.parvi.entity.Rejection if the step has thrown it, or the child has not completed
      */
     T join();
 
     /**
-     * Cancels the task, and waits until it has stopped. The undo of a step then runs if the step has begun, even if it has succeeded.
+     * Cancels the task, and waits until it has stopped. Its undo then runs if the step has begun, or the child has completed.
      *
-     * <p>It does not throw the failure of the task.
+     * <p>It does not throw the failure of the task. If the undo fails, the process is held.
      *
-     * @return false if the task has succeeded nevertheless, and has no undo. {@link #join} then returns its result
+     * @return false if the effect may stand, because the task has no undo. Call {@link #join} then: it returns the result, or throws a failure for
+     *     {@link ProcessContext#keep}. Otherwise the effect is reported as unsettled
      */
     boolean cancel();
 }

@@ -37,6 +37,9 @@ public final class ConsumerMetrics {
     private static final Metric.Counter STEP_FAILURES = Kamon.counter(
             "parvi.processes.step.failures", "Failed attempts of steps of processes after which another one follows");
 
+    private static final Metric.Counter UNSETTLED = Kamon.counter(
+            "parvi.processes.unsettled.effects", "Effects that a run of a process has neither taken nor undone");
+
     private final String consumer;
     private final Counter handled;
     private final Counter early;
@@ -83,6 +86,15 @@ public final class ConsumerMetrics {
 
     public void onStepRetried() {
         STEP_FAILURES.withTag("consumer", consumer).increment();
+    }
+
+    /** Creates the counter with 0, because Prometheus sees no increase in the first value of a series. */
+    public void expectUnsettled() {
+        UNSETTLED.withTag("consumer", consumer).increment(0);
+    }
+
+    public void onUnsettled() {
+        UNSETTLED.withTag("consumer", consumer).increment();
     }
 
     public static void showAge(String type, long millis) {

@@ -54,6 +54,15 @@ public final class InMemoryEntities implements EntityClient {
         return this;
     }
 
+    /**
+     * Lets {@link #ask} and {@link #advance} throw an {@link AssertionError} if a run of a process leaves an effect that it has neither taken nor
+     * undone. By default, that is only logged.
+     */
+    public synchronized InMemoryEntities failingOnUnsettled() {
+        node.failOnUnsettled();
+        return this;
+    }
+
     /** Returns the time that the entities have, which {@link #advance} moves. A fake provider can note it for each request. */
     public Instant now() {
         return node.now();

@@ -147,6 +147,12 @@ public final class Simulation {
         return this;
     }
 
+    /** Lets a seed fail if a run of a process leaves an effect that it has neither taken nor undone. By default, that is only logged. */
+    public Simulation failingOnUnsettled() {
+        surroundings.failOnUnsettled();
+        return this;
+    }
+
     /** Breaks a part of Parvi, to show that the simulation finds the fault. */
     Simulation breaking(Consumer<Surroundings> part) {
         part.accept(surroundings);

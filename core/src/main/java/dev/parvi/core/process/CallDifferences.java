@@ -2,22 +2,48 @@ package dev.parvi.core.process;
 
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.ProcessCall;
+import java.util.List;
+import java.util.Optional;
 
 /** Compares a recorded call with its repetition, in what is not part of its identity. */
 final class CallDifferences {
     private CallDifferences() {}
 
-    /** Returns how the code differs, or an empty string. */
-    static String describe(ProcessCall recorded, ProcessCall.Builder asked) {
+    /**
+     * Returns how the code differs, or an empty string.
+     *
+     * @param wasForced whether the call may follow another one than it did
+     */
+    static String describe(ProcessCall recorded, ProcessCall.Builder asked, boolean wasForced) {
         if (!recorded.getDigest().isEmpty() && !recorded.getDigest().equals(asked.getDigest()))
             return "it waits for " + Calls.describe(recorded)
                     + (recorded.hasJoin() ? " with other tasks or another time" : " with another time");
         if (changesChild(recorded, asked))
             return "it has " + Calls.describe(recorded) + (asked.hasTask() ? " in" : " outside of") + " startChild";
-        return recorded.getKind() != ProcessCall.Kind.MARKER && asked.getCompensations() < recorded.getCompensations()
-                ? "it has " + asked.getCompensations() + " compensations instead of " + recorded.getCompensations()
-                        + " at " + Calls.describe(recorded)
+        if (recorded.getKind() == ProcessCall.Kind.MARKER) return "";
+        if (asked.getCompensations() < recorded.getCompensations())
+            return "it has " + asked.getCompensations() + " compensations instead of " + recorded.getCompensations()
+                    + " at " + Calls.describe(recorded);
+        return asked.getRegistered() < recorded.getRegistered() && !wasForced
+                ? "it lacks " + lastCompensationAt(recorded)
                 : "";
+    }
+
+    /** Earlier releases have recorded only totals. These also grow between two calls if a release in between has added a compensation above both. */
+    static Optional<String> doubt(List<ProcessCall> calls, ProcessCall recorded, ProcessCall.Builder asked) {
+        if (recorded.getKind() == ProcessCall.Kind.MARKER) return Optional.empty();
+        var place = recorded.getPlace() - 1;
+        while (place >= 0 && calls.get(place).getKind() == ProcessCall.Kind.MARKER) place--;
+        return place >= 0
+                        && asked.getRegistered()
+                                < recorded.getCompensations() - calls.get(place).getCompensations()
+                ? Optional.of("the code may lack " + lastCompensationAt(recorded)
+                        + "; if a release has removed it, put that behind process.isAfter")
+                : Optional.empty();
+    }
+
+    private static String lastCompensationAt(ProcessCall call) {
+        return "a compensation that was registered just before or with " + Calls.describe(call);
     }
 
     /** Returns the record as the code has it, with its outcome. */

@@ -7,6 +7,7 @@ import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.MessageBytes;
 import dev.parvi.entity.util.StoredShape;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.process.journal.Tasks;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +68,17 @@ final class CallJournal {
     private int addedBytes;
     private volatile long nowMillis;
 
+    private final Map<String, Boolean> markers = new HashMap<>();
+    private boolean isUndoingChild;
+
+    /** The number of calls that the code has repeated or added. */
+    private int madeCalls;
+
+    /** The number of compensations at the last call. */
+    private int atLastCall;
+
+    private int atCallBeforeGroup;
+
     /** The number of compensations before the current {@code all}, or -1 outside of it. */
     private int beforeGroup = -1;
 
@@ -89,9 +102,11 @@ final class CallJournal {
     ProcessCall.Builder call(Kind kind, String name) {
         var call = Calls.of(kind, name).setCompensates(part > 0);
         if (!state.getJournaled()) return call;
-        return call.setPart(part)
-                .setOrdered(beforeGroup < 0)
-                .setCompensations(part > 0 ? 0 : beforeGroup < 0 ? compensations.size() : beforeGroup);
+        call.setPart(part).setOrdered(beforeGroup < 0).setUndoesChild(isUndoingChild);
+        if (part > 0) return call;
+        return beforeGroup < 0
+                ? call.setCompensations(compensations.size()).setRegistered(compensations.size() - atLastCall)
+                : call.setCompensations(beforeGroup).setRegistered(beforeGroup - atCallBeforeGroup);
     }
 
     /** Returns the recorded call that the code repeats, which may be open, or null. Throws if the code differs. */
@@ -103,12 +118,22 @@ final class CallJournal {
         if (!start.wasForced() && !isAbandoned() && state.getJournaled() && !list().isNext(call))
             throw guard.differ("it leaves out " + Calls.describe(Objects.requireNonNull(list().firstUnmet()))
                     + ", or has its calls in another order");
-        var difference = CallDifferences.describe(call, asked);
+        var difference = CallDifferences.describe(call, asked, start.wasForced());
         if (!difference.isEmpty() && !start.isForced() && !isAbandoned()) throw guard.differ(difference);
+        onMade(asked);
+        if (!EarlierUses.countsInputs(state) && !start.wasForced() && !isVisiting && difference.isEmpty())
+            CallDifferences.doubt(calls.all(), call, asked)
+                    .ifPresent(start.host().observer()::onAdvice);
         list().meet(call);
         if (!difference.isEmpty()) call = list().set(CallDifferences.accept(call, asked));
         if (!Calls.isOpen(call) || call.getKind() == Kind.STEP && call.hasTask()) pass(call);
         return call;
+    }
+
+    private void onMade(ProcessCall.Builder call) {
+        if (call.getKind() == Kind.MARKER) return;
+        madeCalls++;
+        if (!isVisiting) atLastCall = call.getCompensations();
     }
 
     private void pass(ProcessCall call) {
@@ -155,7 +180,7 @@ final class CallJournal {
 
     /** Returns whether the function's next call is not made. A cancellation within a turn waits for the end of that turn. */
     boolean isCancelled() {
-        return part == 0 && (state.getJournaled() ? state.getCancels() : state.getCancelRequested());
+        return !isCompensating() && (state.getJournaled() ? state.getCancels() : state.getCancelRequested());
     }
 
     private boolean hasFailed() {
@@ -172,11 +197,22 @@ final class CallJournal {
     }
 
     /** Returns whether earlier code may have passed the place at which the function is. */
-    boolean isReplaying() {
+    private boolean isReplaying() {
         if (calls.firstUnmet() != null || isClosed() || state.hasWait()) return true;
         // The earlier form has no record of a cancelled wait, which may follow this place.
         assumesWait = isCancelled() && state.getName().isEmpty();
         return assumesWait;
+    }
+
+    /** Returns the answer to a marker, and records it. */
+    boolean isAfter(String change) {
+        return markers.computeIfAbsent(change, first -> {
+            var marker = call(Kind.MARKER, change);
+            if (repeat(marker) != null) return true;
+            if (isReplaying() || !guard.guarded(() -> effects.isAfter(change))) return false;
+            add(marker.setValue(ByteString.EMPTY));
+            return true;
+        });
     }
 
     /** Returns whether the compensations follow even if the function returns. */
@@ -198,6 +234,7 @@ final class CallJournal {
 
     /** Adds a call before its effect. */
     ProcessCall open(ProcessCall.Builder call) {
+        onMade(call);
         return list().add(call.setTimeMillis(start.millis()));
     }
 
@@ -268,6 +305,10 @@ final class CallJournal {
         status = custom;
     }
 
+    boolean endsRun() {
+        return next.hasRun();
+    }
+
     /** Stores the end of a turn that was stopped. */
     void writePause() {
         write(next);
@@ -295,7 +336,7 @@ final class CallJournal {
 
     /** Ends the run like a return, and lets the function begin again. */
     Stop continueWith(ProcessCall run) {
-        if (part > 0)
+        if (isCompensating())
             throw guard.misuse(
                     "a compensation cannot continue the process; catch the rejection in the function instead");
         if (mustNotComplete() || isCancelled()) throw endPart();
@@ -329,6 +370,7 @@ final class CallJournal {
 
     /** Lets the following calls have any order. */
     void beginUnordered(boolean areVisits) {
+        atCallBeforeGroup = atLastCall;
         beforeGroup = compensations.size();
         isVisiting = areVisits;
     }
@@ -343,13 +385,32 @@ final class CallJournal {
         unstored.setClearsVisits(true);
     }
 
+    /** Runs the undo of a child. Within the function, it has the rules and the keys of a compensation. */
+    void undoChild(Runnable code) {
+        var outer = isUndoingChild;
+        isUndoingChild = part == 0;
+        try {
+            code.run();
+        } finally {
+            isUndoingChild = outer;
+        }
+    }
+
+    boolean isCompensating() {
+        return part > 0 || isUndoingChild;
+    }
+
+    int madeCalls() {
+        return madeCalls;
+    }
+
     void onFailure(Runnable compensation) {
         requireFunction();
         compensations.push(compensation);
     }
 
     void requireFunction() {
-        if (part > 0)
+        if (isCompensating())
             throw guard.misuse(
                     "a compensation cannot register another one, with onFailure or an undo; handle its failure with try and catch");
     }

@@ -2,6 +2,7 @@ package dev.parvi.core.process;
 
 import com.google.protobuf.ByteString;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.Tasks;
 import dev.parvi.protobuf.ProcessCall;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class CallList {
 
     private final BitSet changed = new BitSet();
     private int stored;
+    private @Nullable List<ProcessCall> pending;
 
     /** The time of a wait is compared afterwards, because the earlier form lacks it. */
     private record Identity(ProcessCall.Kind kind, String name, ByteString digest, boolean compensates) {
@@ -103,6 +105,7 @@ final class CallList {
         var built = call.build();
         calls.set(built.getPlace(), built);
         changed.set(built.getPlace());
+        pending = null;
         return built;
     }
 
@@ -113,7 +116,14 @@ final class CallList {
                 && calls.get(calls.size() - 1).getKind() != ProcessCall.Kind.FAN_OUT) {
             calls.remove(calls.size() - 1);
             changed.clear(calls.size());
+            pending = null;
         }
+    }
+
+    /** Returns the tasks that a wait must still end. A replay asks after each compensation. */
+    List<ProcessCall> pending() {
+        if (pending == null) pending = Tasks.pending(calls).toList();
+        return pending;
     }
 
     List<ProcessCall> all() {

@@ -7,6 +7,7 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
 import dev.parvi.entity.Retry;
+import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.results.ResultValues;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.RecordedClient;
@@ -25,15 +26,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -51,7 +51,6 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     private final ProcessLists lists;
     private final StartedTasks tasks;
     private final Random random;
-    private final Map<String, Boolean> markers = new HashMap<>();
 
     FunctionContext(TurnRunner.Scope scope) {
         this.scope = scope;
@@ -176,7 +175,25 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
 
     @Override
     public <T> Task<T> startChild(Supplier<? extends CompletableFuture<T>> run) {
-        return start(() -> commands.startChild(run));
+        return start(() -> commands.startChild(run, null));
+    }
+
+    @Override
+    public <T> Task<T> startChild(Supplier<? extends CompletableFuture<T>> run, Consumer<? super T> undo) {
+        return start(() -> commands.<T>startChild(run, result -> tasks.finishing(() -> undo.accept(result))));
+    }
+
+    @Override
+    public void undo(StepFailed failure) {
+        enterInOrder();
+        requireJournal("process.undo");
+        steps.undo(failure);
+    }
+
+    @Override
+    public void keep(StepFailed failure) {
+        enterInOrder();
+        steps.keep(failure);
     }
 
     private <T> Task<T> start(Supplier<StartedTasks.Work<T>> work) {
@@ -337,13 +354,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     @Override
     public boolean isAfter(String change) {
         enterInOrder();
-        return markers.computeIfAbsent(change, first -> {
-            var marker = journal.call(Kind.MARKER, change);
-            if (journal.repeat(marker) != null) return true;
-            if (journal.isReplaying() || !guard.guarded(() -> scope.effects().isAfter(change))) return false;
-            journal.add(marker.setValue(ByteString.EMPTY));
-            return true;
-        });
+        return journal.isAfter(change);
     }
 
     private void enterOutsideOfVisits(String what) {

@@ -12,6 +12,7 @@ import dev.parvi.entity.util.Failures;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.process.journal.JournalWrites;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -43,6 +45,7 @@ final class ProcessCommands {
     private final CallJournal journal;
     private final boolean isJournaled;
     private final Map<String, Integer> counts = new HashMap<>();
+    private final Map<List<Object>, Asked> children = new HashMap<>();
 
     /** The calls of a group that are not sent yet, or null outside of a group. */
     private @Nullable List<Asked> group;
@@ -63,6 +66,11 @@ final class ProcessCommands {
 
         /** Whether it starts a child for which the function waits later. */
         boolean isTask;
+
+        boolean hasUndo;
+
+        /** The place of the command. */
+        int place;
 
         Asked(
                 EntityCommand command,
@@ -104,7 +112,8 @@ final class ProcessCommands {
     }
 
     /** Starts the child that the code asks for. Its future completes when the function joins it. */
-    <T> StartedTasks.Work<T> startChild(Supplier<? extends CompletableFuture<T>> run) {
+    <T> StartedTasks.Work<T> startChild(Supplier<? extends CompletableFuture<T>> run, @Nullable Consumer<T> undo) {
+        if (undo != null) journal.requireFunction();
         var round = new ArrayList<Asked>();
         group = round;
         CompletableFuture<T> result;
@@ -118,30 +127,26 @@ final class ProcessCommands {
                     "the code of startChild must only call run of one process, as in WireClient.of(process).run(id, request)");
         var asked = round.get(0);
         asked.isTask = true;
+        asked.hasUndo = undo != null;
         record(round);
+        var child = new ChildTask<>(scope, asked.call.getPlace(), () -> awaitTask(asked, result), result, undo);
+        if (undo != null) journal.onFailure(child::undo);
         if (Calls.isOpen(asked.call)) {
             if (!journal.mayResume()) throw journal.endPart();
             var failure = execute(round);
             if (failure != null) throw guard.hold(failure);
             journal.endIfFull();
         }
-        var place = asked.call.getPlace();
-        return new StartedTasks.Work<>() {
-            @Override
-            public int place() {
-                return place;
-            }
+        return child;
+    }
 
-            @Override
-            public T result(boolean mayBeCancelled) {
-                awaitChildren(round);
-                if (!isAnswered(asked)) throw journal.endPart();
-                asked.answer.complete(outcomeOf(asked));
-                guard.requireRunning();
-                if (!result.isDone()) throw guard.misuse("the code of startChild must return the future of run");
-                return Failures.await(result);
-            }
-        };
+    private ProcessCall awaitTask(Asked asked, CompletableFuture<?> result) {
+        awaitChildren(List.of(asked));
+        if (!isAnswered(asked)) throw journal.endPart();
+        asked.answer.complete(outcomeOf(asked));
+        guard.requireRunning();
+        if (!result.isDone()) throw guard.misuse("the code of startChild must return the future of run");
+        return asked.call;
     }
 
     private static boolean isAnswered(Asked asked) {
@@ -151,7 +156,7 @@ final class ProcessCommands {
 
     /** After a restore, the function may fail elsewhere. Its compensations must then not get the names of its other commands. */
     private String partName() {
-        return journal.part() > 0 && !scope.keys().name().isEmpty() ? "/compensation" : "";
+        return journal.isCompensating() && !scope.keys().name().isEmpty() ? "/compensation" : "";
     }
 
     /** The events of the receiver are named by the process, so they get the same keys if a restore loses it and it is started again. */
@@ -189,6 +194,7 @@ final class ProcessCommands {
         var outer = visit;
         for (var asked : answered) {
             visit = asked.visit;
+            if (asked.awaitsEnd) scope.run().settle(asked.place);
             asked.answer.complete(outcomes.next());
         }
         visit = outer;
@@ -206,12 +212,17 @@ final class ProcessCommands {
             var call = journal.call(Kind.COMMAND, Calls.nameOf(command.method().name(), command.entity()))
                     .setDigest(OutcomeRecords.digest(command.request()));
             if (asked.isTask) call.setTask(ProcessTask.getDefaultInstance());
+            if (asked.hasUndo)
+                call.setCompensations(call.getCompensations() + 1).setRegistered(call.getRegistered() + 1);
             var recorded = journal.repeat(call);
             asked.call = recorded == null ? call.build() : recorded;
             if (recorded == null) added.add(asked);
         }
         if (!added.isEmpty()) journal.begin(added.get(0).call.toBuilder(), false);
+        for (var asked : round)
+            if (asked.awaitsEnd && !journal.isCompensating()) requireNewChild(asked, added.contains(asked));
         for (var asked : added) asked.call = journal.open(asked.call.toBuilder());
+        round.forEach(asked -> asked.place = asked.call.getPlace());
         if (!isJournaled || !journal.mayResume()) return;
         var unsent = round.stream()
                 .filter(asked -> Calls.isOpen(asked.call)
@@ -223,6 +234,22 @@ final class ProcessCommands {
                     .setChosenKey(chosenKey(asked.command))
                     .setAwaitsEnd(asked.awaitsEnd));
         if (!unsent.isEmpty()) journal.beginStore();
+    }
+
+    /** A child runs once, so the function would take one result for two. Processes of earlier releases may rely on that. */
+    private void requireNewChild(Asked asked, boolean isAdded) {
+        var state = scope.start().state();
+        var earlier = children.put(List.of(asked.call.getName(), asked.call.getDigest()), asked);
+        var hasStarted = earlier != null && !(earlier.call.getKind() == Kind.COMMAND && earlier.call.hasRejection());
+        if (!hasStarted && !(isAdded && EarlierUses.of(state, asked.call) > 0)) return;
+        var advice =
+                " a second time, but a child runs only once; give each child its own id, or read the result with get";
+        if (isAdded && EarlierUses.countsInputs(state))
+            throw guard.misuse("the function runs " + asked.command.entity() + advice);
+        scope.start()
+                .host()
+                .observer()
+                .onAdvice("the function runs one " + asked.command.type().name() + advice);
     }
 
     /** Sends the calls when their record is stored, and records the outcomes. Returns why a call has none, or null. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.parvi.entity.OutcomeRecords;
+import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessState;
@@ -34,6 +35,12 @@ record ProcessKeys(String entity, ProcessState state) {
         return uses == 0 ? "" : "+" + uses;
     }
 
+    private String useOfStep(ProcessCall step) {
+        if (!EarlierUses.countsInputs(state)) return useOf(step.getName());
+        var uses = EarlierUses.of(state, step);
+        return (uses == 0 ? "" : "+" + uses) + (state.getUseResets() == 0 ? "" : "~" + state.getUseResets());
+    }
+
     /** Returns the start of the keys that name the events which the process causes. */
     String ofCauses() {
         return name().isEmpty() ? entity : hex(name());
@@ -45,10 +52,11 @@ record ProcessKeys(String entity, ProcessState state) {
     }
 
     String ofStep(ProcessCall step) {
+        if (!step.getStepKey().isEmpty()) return step.getStepKey();
         if (!name().isEmpty() || !step.getDigest().isEmpty())
             return hex(digest(
                     ((step.getCompensates() || step.getUndoes()) && !name().isEmpty() ? "compensation/" : "step/")
-                            + hex(step.getDigest()) + useOf(step.getName()) + "/" + step.getName()));
+                            + hex(step.getDigest()) + useOfStep(step) + "/" + step.getName()));
         var numbered = NUMBERED.matcher(step.getName());
         return entity + "/"
                 + (numbered.matches() ? numbered.group(2) + "/" + numbered.group(1) : "1/" + step.getName());

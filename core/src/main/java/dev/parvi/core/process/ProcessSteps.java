@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,8 @@ final class ProcessSteps {
     private final boolean isJournaled;
     private final Map<List<Object>, Integer> counts = new HashMap<>();
     private final Set<String> keys = new HashSet<>();
+    private final Map<StepFailed, Begun<?>> failures = new IdentityHashMap<>(2);
+    private boolean isUndoing;
 
     /**
      * @param input its digest; empty if there is none
@@ -53,6 +56,7 @@ final class ProcessSteps {
             String key,
             String undoKey,
             boolean isUnknown,
+            boolean isRefused,
             @Nullable T value) implements StepOutcome<T> {
         @Override
         public Optional<T> result() {
@@ -84,7 +88,27 @@ final class ProcessSteps {
     private <T> T run(Request<T> step, ProcessCall.Builder asked, ProcessContext.@Nullable Undo<T> undo) {
         var begun = begin(step, asked, undo, needsTask(step));
         waits.all(List.of(begun.place));
-        return begun.result(false);
+        var result = begun.result(false);
+        scope.run().settle(begun.place);
+        return result;
+    }
+
+    void undo(StepFailed failure) {
+        var failed = stepOf(failure, "undo");
+        if (failed.undo == null)
+            throw guard.misuse(Calls.describe(waits.callAt(failed.place))
+                    + " has no undo for process.undo; pass one as its last argument");
+        failed.undo();
+    }
+
+    void keep(StepFailed failure) {
+        scope.run().settle(stepOf(failure, "keep").place);
+    }
+
+    private Begun<?> stepOf(StepFailed failure, String method) {
+        var failed = failures.get(failure);
+        if (failed != null) return failed;
+        throw guard.misuse("process." + method + " needs the StepFailed that a step of this process has thrown");
     }
 
     <T> StartedTasks.Work<T> start(Request<T> step, ProcessContext.@Nullable Undo<T> undo) {
@@ -95,14 +119,18 @@ final class ProcessSteps {
     private <T> Begun<T> begin(
             Request<T> step, ProcessCall.Builder asked, ProcessContext.@Nullable Undo<T> undo, boolean asTask) {
         if (undo != null) journal.requireFunction();
-        if (undo != null && isJournaled) asked.setCompensations(asked.getCompensations() + 1);
+        if (undo != null && isJournaled)
+            asked.setCompensations(asked.getCompensations() + 1).setRegistered(asked.getRegistered() + 1);
         var call = journal.repeat(asked);
+        var isRepeated = call != null && isJournaled;
         if (call == null) call = add(step, asked, asTask);
         else if (Captures.differ(call.getCaptured(), asked.getCaptured()))
             throw guard.misuse(
                     Calls.describe(call)
                             + " uses other values in a replay, such as a new UUID or time; take them from process.random(), process.now() or a step");
         var begun = new Begun<>(step, call.getPlace(), undo);
+        // An undo that does not end is reported as its step.
+        if (isUndoing) scope.run().settle(begun.place);
         if (undo != null) journal.onFailure(begun::undo);
         var runsAgain =
                 scope.start().isForced() && !Tasks.isPendingStep(call) && !StepResults.isReadable(call, step.type);
@@ -114,7 +142,7 @@ final class ProcessSteps {
             // The wait for a task could not be recorded before later calls.
             if (asTask && call.getPlace() == journal.calls().all().size() - 1)
                 journal.close(Calls.reopened(call).clearOptional().setTask(taskOf(step, true)));
-            else attempt(Calls.reopened(call).build(), step);
+            else attempt(Calls.reopened(call).setRepeated(isRepeated).build(), step);
         }
         return begun;
     }
@@ -159,27 +187,40 @@ final class ProcessSteps {
         public T result(boolean mayBeCancelled) {
             var call = waits.closed(place);
             var state = scope.start().state();
-            if (isUndone) throw new StepFailed("the step was cancelled and undone");
+            if (isUndone) throw failure(call, "the step was cancelled and undone");
             if (call.hasValue()) return read(call, step.type);
             if (call.hasRejection())
                 throw journal.blame(
                         call.getRejects()
                                 ? Calls.rejection(call.getRejection())
-                                : new StepFailed(call.getRejection().getMessage()),
+                                : failure(call, call.getRejection().getMessage()),
                         List.of(place));
-            if (mayBeCancelled) throw new StepFailed("the step was cancelled");
+            if (mayBeCancelled) throw failure(call, "the step was cancelled");
             throw state.getCancelRequested() || call.getCompensates()
                     ? journal.endPart()
                     : guard.differ("it needs the result of " + Calls.describe(call) + ", which it has cancelled");
         }
 
-        /** A task that has only waited has had no effect. */
+        private StepFailed failure(ProcessCall call, String reason) {
+            var failure = new StepFailed(reason, scope.keys().ofStep(call), RunEffects.isRefused(call));
+            failures.put(failure, this);
+            return failure;
+        }
+
         @Override
         public void undo() {
             var done = waits.callAt(place);
-            if (undo == null || isUndone || done.hasTask() && done.getTask().getBegun() == 0) return;
-            runUndo(step, done, undo);
-            isUndone = true;
+            var code = undo;
+            if (code == null || isUndone || !RunEffects.hasBegun(done)) return;
+            isUndone = scope.run().undo(place, () -> {
+                runUndo(step, done, code);
+                return true;
+            });
+        }
+
+        @Override
+        public boolean mayStand() {
+            return !isUndone && RunEffects.mayHaveEffect(waits.callAt(place));
         }
     }
 
@@ -187,7 +228,7 @@ final class ProcessSteps {
         if (step.name.length() > NAME_LENGTH_MAX && step.input.isEmpty() || step.name.length() > 2 * NAME_LENGTH_MAX)
             throw guard.misuse(
                     "the name of a step is longer than " + NAME_LENGTH_MAX + " characters; pass the data as its input");
-        var countsApart = journal.part() > 0 && !scope.keys().name().isEmpty();
+        var countsApart = journal.isCompensating() && !scope.keys().name().isEmpty();
         int number = counts.merge(List.of(step.name, step.input, countsApart), 1, Integer::sum);
         if (number == 2 && step.input.isEmpty())
             host.observer()
@@ -196,6 +237,7 @@ final class ProcessSteps {
                             + step.name + "\", input, ...)");
         var call = journal.call(ProcessCall.Kind.STEP, number == 1 ? step.name : step.name + " #" + number)
                 .setDigest(step.input);
+        call.setUndoes(call.getUndoesChild());
         if (call.getName().contains(" #") && !keys.add(countsApart + ProcessKeys.hex(step.input) + call.getName()))
             throw guard.misuse(
                     "the process has " + Calls.describe(call.build()) + " twice; pass the number as its input");
@@ -220,8 +262,14 @@ final class ProcessSteps {
                         .map(limit -> done.hasValue() ? limit : limit.urgent())
                         .map(retry::limitedBy)
                         .orElse(retry),
-                withoutResult(own -> undo.run(new Outcome<>(key, own, !done.hasValue(), result))));
-        run(request, callOf(request).setUndoes(journal.part() == 0), null);
+                withoutResult(own ->
+                        undo.run(new Outcome<>(key, own, !done.hasValue(), RunEffects.isRefused(done), result))));
+        isUndoing = true;
+        try {
+            run(request, callOf(request).setUndoes(journal.part() == 0), null);
+        } finally {
+            isUndoing = false;
+        }
     }
 
     private <T> T read(ProcessCall call, Class<T> type) {

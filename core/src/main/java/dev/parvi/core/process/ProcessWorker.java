@@ -19,6 +19,7 @@ import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.process.journal.Tasks;
+import dev.parvi.process.journal.Unsettled;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
@@ -106,7 +107,9 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
             case STARTED, CONTINUED ->
                 !ProcessEvents.beginsTurn(event) || event.getContinued().hasForgetsAt();
             case RECORDED -> event.getRecorded().hasIntervention();
-            case ENDED -> ended.hasForgetsAt() || ended.getHasWaited() || ended.getParentsCount() > 0;
+            case COUNTED -> false;
+            case ENDED ->
+                ended.getUnsettled() > 0 || ended.hasForgetsAt() || ended.getHasWaited() || ended.getParentsCount() > 0;
             default -> true;
         };
     }
@@ -115,6 +118,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     protected void accept(ProcessEvent event, EventContext delivered) {
         var context = (DeliveryContext) delivered;
         var own = EntityName.parse(context.stored().log());
+        reportUnsettled(event.getEnded().getUnsettled() + event.getContinued().getUnsettled(), context);
         switch (event.getEventCase()) {
             case STARTED, CONTINUED, RESUMED -> {
                 if (event.getContinued().hasForgetsAt())
@@ -155,9 +159,17 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
                 var abandoned = event.getRecorded().getIntervention();
                 if (abandoned.hasPart() && abandoned.getPart() == 0) cancelChildren(own, context);
             }
-            case ADVANCED, ATTEMPTED, SIGNALLED, JOINED, REPORTED, FORGOTTEN -> {}
+            case ADVANCED, ATTEMPTED, SIGNALLED, JOINED, REPORTED, FORGOTTEN, COUNTED -> {}
             default -> throw new IllegalStateException("a later release of Parvi has stored this event");
         }
+    }
+
+    private static void reportUnsettled(int count, DeliveryContext context) {
+        if (count == 0) return;
+        for (var effect : Unsettled.last(context.state(ProcessState.class).getUnsettledList(), count))
+            hostOf(context)
+                    .observer()
+                    .onUnsettled(context.stored().log() + " has an unsettled effect: " + Unsettled.describe(effect));
     }
 
     /** A process that has erased its earlier runs may wait. After its end, a parent that misses the result asks again within a day. */
@@ -207,7 +219,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         var now = (ProcessProgress)
                 host.await(TurnWatch.progressOf(type(), context)).reply();
         if (now.getChild().equals(awaited.getName())) return false;
-        if (state.getCancelRequested() && !awaited.getCompensates()) cancel(awaited.getName(), own, context);
+        if (state.getCancelRequested() && Calls.isCancellable(awaited)) cancel(awaited.getName(), own, context);
         return true;
     }
 
@@ -220,7 +232,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     private static void cancelChildren(EntityName own, DeliveryContext context) {
         var running = new LinkedHashSet<String>();
         for (var call : context.state(ProcessState.class).getCallsList())
-            if (call.getAwaitsEnd() && !call.hasRejection() && !call.getCompensates())
+            if (call.getAwaitsEnd() && !call.hasRejection() && Calls.isCancellable(call))
                 running.add(Calls.receiverOf(call));
             else if (call.getKind() == ProcessCall.Kind.PROCESS) running.remove(call.getName());
         running.forEach(child -> cancel(child, own, context));
@@ -249,7 +261,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     private static void joinChild(EntityName own, ProcessState state, DeliveryContext context) {
         var awaited = state.getWait().getCall();
         if (awaited.getKind() != ProcessCall.Kind.PROCESS) return;
-        var cancels = state.getCancelRequested() && !awaited.getCompensates();
+        var cancels = state.getCancelRequested() && Calls.isCancellable(awaited);
         if (join(own, awaited.getName(), cancels, context) && hostOf(context).writesJournal())
             breakCircle(own, awaited, context);
     }
@@ -297,7 +309,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
             if (next.isEmpty() || !chain.add(next)) return;
         var now = progressOf(own, context);
         if (!now.getChild().equals(awaited.getName())) return;
-        if (now.getCancelRequested() && !awaited.getCompensates()) {
+        if (now.getCancelRequested() && Calls.isCancellable(awaited)) {
             askUnrecorded(own, ".Abandon", StringValue.of(awaited.getName()), context);
             return;
         }

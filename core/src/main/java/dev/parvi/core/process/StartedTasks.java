@@ -22,7 +22,9 @@ final class StartedTasks {
     private final FunctionGuard guard;
     private final CallJournal journal;
     private final TaskWaits waits;
+    private final RunEffects run;
     private final Runnable enter;
+    private int started;
 
     /** The tasks that are neither joined nor cancelled. */
     private final Set<Handle<?>> untaken = new LinkedHashSet<>();
@@ -34,7 +36,10 @@ final class StartedTasks {
         /** Returns the result of a step whose wait is over, or waits for the result of a child. */
         T result(boolean mayBeCancelled);
 
-        default void undo() {}
+        void undo();
+
+        /** Returns whether a task whose {@link #result} has failed may have left an effect. */
+        boolean mayStand();
     }
 
     /** @param enter throws unless the current thread may wait */
@@ -42,6 +47,7 @@ final class StartedTasks {
         this.guard = scope.guard();
         this.journal = scope.journal();
         this.waits = new TaskWaits(scope);
+        this.run = scope.run();
         this.enter = enter;
     }
 
@@ -63,11 +69,12 @@ final class StartedTasks {
         RuntimeException first = null;
         for (var task : tasks)
             try {
-                results.add(task.join());
+                results.add(own(task).await());
             } catch (Rejection | StepFailed failure) {
                 first = first == null ? failure : journal.blame(first, journal.sourcesOf(failure));
             }
         if (first != null) throw first;
+        own.forEach(task -> run.settle(task.work.place()));
         return results;
     }
 
@@ -89,11 +96,25 @@ final class StartedTasks {
 
     /** Ends the tasks of a function or compensation that has returned. */
     void finish() {
-        var own = untaken.stream().filter(task -> task.part == journal.part()).toList();
-        cancel(own.stream().filter(task -> task.hasLost).toList());
-        this.<Object>all(own.stream().filter(task -> !task.hasLost).toList());
+        finishFrom(0);
         // Forced code may no longer start some of the recorded ones.
         waits.stop(call -> call.getPart() <= journal.part());
+    }
+
+    /** Runs the undo of a child, and ends the tasks that it has started. */
+    void finishing(Runnable code) {
+        var first = started;
+        code.run();
+        guard.requireRunning();
+        finishFrom(first);
+    }
+
+    private void finishFrom(int first) {
+        var own = untaken.stream()
+                .filter(task -> task.part == journal.part() && task.number >= first)
+                .toList();
+        cancel(own.stream().filter(task -> task.hasLost).toList());
+        this.<Object>all(own.stream().filter(task -> !task.hasLost).toList());
     }
 
     private void awaitSteps(List<Handle<?>> tasks) {
@@ -116,14 +137,15 @@ final class StartedTasks {
         }
     }
 
-    private Handle<?> own(Task<?> task) {
-        if (task instanceof Handle<?> handle && handle.owner() == this) return handle;
+    private <T> Handle<T> own(Task<T> task) {
+        if (task instanceof Handle<T> handle && handle.owner() == this) return handle;
         throw guard.misuse("a task is from another process or replay; keep tasks in local variables");
     }
 
     private final class Handle<T> implements Task<T> {
         private final Work<T> work;
         private final int part = journal.part();
+        private final int number = started++;
         private boolean isOver;
         private boolean isCancelled;
         private boolean hasLost;
@@ -138,6 +160,12 @@ final class StartedTasks {
 
         @Override
         public T join() {
+            var result = await();
+            run.settle(work.place());
+            return result;
+        }
+
+        T await() {
             enter.run();
             awaitSteps(List.of(this));
             untaken.remove(this);
@@ -152,7 +180,7 @@ final class StartedTasks {
                 work.result(true);
                 return false;
             } catch (Rejection | StepFailed unsuccessful) {
-                return true;
+                return !work.mayStand() || !run.isCorrected("cancel", work.place());
             }
         }
     }

@@ -11,6 +11,7 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.process.journal.Tasks;
+import dev.parvi.process.journal.Unsettled;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessIntervention;
@@ -55,11 +56,7 @@ public final class StoredCalls {
 
     /** Returns the key that the code of a step has got. */
     public static String keyOf(String process, ByteString name, ProcessCall step) {
-        return step.getStepKey().isEmpty()
-                ? new ProcessKeys(
-                                process, ProcessState.newBuilder().setName(name).build())
-                        .ofStep(step)
-                : step.getStepKey();
+        return new ProcessKeys(process, ProcessState.newBuilder().setName(name).build()).ofStep(step);
     }
 
     /** Returns the name under which a turn in the earlier form records a step. */
@@ -134,6 +131,7 @@ public final class StoredCalls {
                             }));
             if (place == state.getCallsCount()) break;
             var call = state.getCalls(place);
+            if (RunEffects.isOwnMarker(call)) continue;
             var winner = call.getJoin().hasWinner()
                     ? ": first was "
                             + Calls.describe(state.getCalls(call.getJoin().getWinner()))
@@ -141,6 +139,8 @@ public final class StoredCalls {
             if (!call.hasJoin() || call.getJoin().getMode() == ProcessJoin.Mode.FIRST)
                 lines.add(line(call.getTimeMillis(), describe(call) + winner));
         }
+        for (var effect : state.getUnsettledList())
+            lines.add(line(Calls.instant(effect.getTime()).toEpochMilli(), "unsettled: " + Unsettled.describe(effect)));
         // A call has the time of its turn, which an operator may have continued much later.
         for (var n = 1; n < lines.size(); n++)
             if (Calls.instant(lines.get(n).getTime())
@@ -161,7 +161,7 @@ public final class StoredCalls {
     }
 
     private static String describe(ProcessCall call) {
-        return (call.getCompensates() ? "to compensate, " : "")
+        return (Calls.isCancellable(call) ? "" : "to compensate, ")
                 + Calls.describe(call)
                 + outcomeOf(call)
                 + (call.getAttempts() > 1 ? ", after " + call.getAttempts() + " attempts" : "");

@@ -87,7 +87,7 @@ final class TaskWaits {
 
     /** Returns the wait that cancels these tasks, unless all have ended. */
     Optional<ProcessWait.Builder> stopping(Predicate<ProcessCall> which) {
-        var places = Tasks.pending(journal.calls().all())
+        var places = journal.calls().pending().stream()
                 .filter(which)
                 .map(ProcessCall::getPlace)
                 .toList();

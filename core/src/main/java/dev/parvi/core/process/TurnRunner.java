@@ -14,6 +14,7 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.process.DurableProcess;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.process.journal.ProcessWaits;
 import dev.parvi.protobuf.HoldReason;
@@ -85,7 +86,8 @@ public final class TurnRunner {
         this.effects = effects;
         this.guard = new FunctionGuard(start.host());
         this.journal = new CallJournal(start, guard, effects);
-        this.scope = new Scope(start, guard, journal, effects, new ProcessKeys(start.entity(), state), done);
+        var keys = new ProcessKeys(start.entity(), state);
+        this.scope = new Scope(start, guard, journal, effects, keys, new RunEffects(keys, guard, journal), done);
         this.context = new FunctionContext(scope);
     }
 
@@ -142,7 +144,7 @@ public final class TurnRunner {
         var stored = ProcessCall.newBuilder()
                 .setName("Run")
                 .setValue(state.getRequest())
-                .setShape(state.getRequestShape());
+                .setShape(EarlierUses.requestShape(state));
         var request = journal.read(Calls.run(start.process().type()).request(), stored.build());
         var result = DurableProcess.runFunction(start.process(), request, context);
         guard.requireRunning();
@@ -166,6 +168,7 @@ public final class TurnRunner {
             CallJournal journal,
             TurnEffects effects,
             ProcessKeys keys,
+            RunEffects run,
             CompletableFuture<Void> done) {}
 
     /** Takes the end of a part. Returns the next one, or null if the turn is over. */
@@ -188,6 +191,7 @@ public final class TurnRunner {
             if (stop != null && stop.kind == Stop.Kind.LOST) throw stop;
             if (stop == null || stop.kind != Stop.Kind.TURN)
                 return next(stop == null ? thrown : stop.getCause(), stop == null);
+            if (journal.endsRun()) scope.run().markUnsettled();
             journal.writePause();
             return null;
         } catch (Stop stopped) {
@@ -225,6 +229,7 @@ public final class TurnRunner {
                 };
             if (!journal.isAbandoned()) journal.requireMet("");
         }
+        scope.run().markUnsettled();
         journal.write(ProcessWrite.newBuilder().setEnd(end));
         return null;
     }
@@ -263,6 +268,7 @@ public final class TurnRunner {
     private boolean isCancelledAt(Throwable failure) {
         var missing = journal.calls().firstUnmet();
         if (Withheld.reasonOf(failure) == HoldReason.CODE_DIFFERS
+                || scope.run().failedUndo().isPresent()
                 || !journal.openEffects().isEmpty()
                 || missing != null && !missing.getCompensates() && !start.isForced()) return false;
         return state.hasFailure() || state.getCancelRequested() || effects.isCancelRequested();
@@ -308,7 +314,11 @@ public final class TurnRunner {
         if (state.getJournaled()) {
             journal.calls().dropUnstored(journal.part());
             journal.visits().dropUnstored(journal.part());
-            if (journal.part() > 0)
+            scope.run()
+                    .failedUndo()
+                    .ifPresent(place ->
+                            hold.setUndoOf(place).setSubject(scope.run().describeUndo(place)));
+            if (journal.part() > 0 || hold.hasUndoOf())
                 hold.addAllFailed(
                         failedCalls(cause).stream().map(ProcessCall::getPlace).toList());
             // Each further attempt would repeat an effect, or occupy another thread.

@@ -86,6 +86,7 @@ public final class Calls {
         else wait.setValue(arrived.getValue()).setShape(arrived.getShape());
         if (arrived.getKind() == ProcessCall.Kind.SIGNAL && !wait.getName().equals(arrived.getName()))
             wait.setSignal(arrived.getName());
+        wait.setLeavesEffects(arrived.getLeavesEffects());
         return wait.setErasable(wait.getKind() == ProcessCall.Kind.PROCESS
                 && (arrived.hasRejection() || !arrived.getValue().isEmpty()));
     }
@@ -101,6 +102,11 @@ public final class Calls {
     /** Returns whether the call has begun, and needs a further attempt. A wait is in the journal only when it has ended. */
     public static boolean isOpen(ProcessCall call) {
         return !hasOutcome(call) && !call.getCancelled() && !isTimed(call);
+    }
+
+    /** Returns whether a cancellation of the process reaches the call. It does not interrupt what takes effects back. */
+    public static boolean isCancellable(ProcessCall call) {
+        return !call.getCompensates() && !call.getUndoesChild();
     }
 
     /** Returns the call as one that needs a further attempt. */
@@ -129,6 +135,7 @@ public final class Calls {
                 .clearErasable()
                 .clearShape()
                 .clearChosenKey()
+                .clearUnsettled()
                 .clearStepKey()
                 .clearCaptured()
                 .clearTask()

@@ -11,6 +11,7 @@ import dev.parvi.entity.util.EntityName;
 import dev.parvi.protobuf.EventCause;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessCounted;
 import dev.parvi.protobuf.ProcessEnded;
 import dev.parvi.protobuf.ProcessEvent;
 import dev.parvi.protobuf.ProcessInfo;
@@ -39,8 +40,10 @@ public final class JournalWrites {
     private final EntityType<?, ?> type;
     private final ProcessWaits waits;
     private final ProcessState state;
+    private final ProcessOwner owner;
 
-    public JournalWrites(EntityType<?, ?> type, ProcessWaits waits) {
+    public JournalWrites(EntityType<?, ?> type, ProcessWaits waits, ProcessOwner owner) {
+        this.owner = owner;
         this.type = type;
         this.waits = waits;
         this.state = waits.state();
@@ -53,6 +56,7 @@ public final class JournalWrites {
                     .setTime(Calls.timestamp(waits.now()));
             if (waits.isJournaled())
                 started.setRequest(NO_MESSAGE)
+                        .setCountsInputs(!owner.hasEarlierNodes())
                         .setRun(Calls.answered(ProcessCall.newBuilder(), request)
                                 .setDigest(nameOf(request, context)));
             else started.setRequest(request.toByteString());
@@ -97,7 +101,7 @@ public final class JournalWrites {
             events.add(recorded(
                     record.toBuilder().clearCalls().clearVisits().clearFailure().build()));
         if (write.hasNextTurn()) events.add(waits.nextTurn());
-        if (write.hasRun()) events.add(restarted(write.getRun()));
+        if (write.hasRun()) events.addAll(restart(write.getRun()));
         if (write.hasWait()) events.add(waits.begin(write.getWait()));
         if (write.hasEnd()) events.add(ended(write.getEnd().toBuilder().addAllCalls(record.getCallsList())));
         return events;
@@ -133,9 +137,23 @@ public final class JournalWrites {
         return turn.getCallsCount() > 0 || turn.getForced() ? List.of(advanced, next) : List.of(next);
     }
 
+    /** A cancellation belongs to the run during which it was acknowledged. The next turn of that run sees it, and compensates. */
+    private List<ProcessEvent> restart(ProcessCall run) {
+        if (state.getCancelRequested()) return List.of(waits.nextTurn());
+        if (!EarlierUses.countsInputs(state)) return List.of(restarted(run));
+        return List.of(
+                ProcessEvent.newBuilder()
+                        .setCounted(ProcessCounted.getDefaultInstance())
+                        .build(),
+                restarted(run.toBuilder()
+                        .setShape(EarlierUses.MARK.concat(run.getShape()))
+                        .build()));
+    }
+
     private ProcessEvent restarted(ProcessCall run) {
         var event = waits.nextTurn().toBuilder();
         var continued = event.getContinuedBuilder()
+                .setUnsettled(Unsettled.countMarked(state))
                 .setRun(run.toBuilder().setTimeMillis(waits.now().toEpochMilli()));
         var quiet = waits.now().plus(FORGOTTEN_AFTER);
         continued.setForgetsAt(
@@ -148,7 +166,10 @@ public final class JournalWrites {
     private ProcessEvent ended(ProcessEnded.Builder end) {
         end.setTime(Calls.timestamp(waits.now()))
                 .addAllParents(state.getParentsList())
-                .setHasWaited(state.getHasWaited());
+                .setHasWaited(state.getHasWaited())
+                .setUnsettled(Unsettled.countMarked(state));
+        if (end.getUnsettled() + state.getUnsettledTotal() > 0)
+            end.getResultBuilder().setLeavesEffects(true);
         if (mustForget()) end.setForgetsAt(Calls.timestamp(waits.now().plus(FORGOTTEN_AFTER)));
         return ProcessEvent.newBuilder().setEnded(end).build();
     }
@@ -183,7 +204,7 @@ public final class JournalWrites {
     }
 
     /**
-     * Ends the wait, or the function or compensation that is held. The remaining compensations follow.
+     * Ends the wait, or the function or compensation that is held. The remaining compensations follow. After a failed undo, the function continues.
      *
      * @param child unless it is empty, only a wait for this process is ended, because it is circular
      */
@@ -206,13 +227,16 @@ public final class JournalWrites {
                 state.hasWait()
                         ? "the " + (child.isEmpty() ? "" : "circular ") + "wait for " + Calls.describe(awaited)
                         : state.getHold().getSubject());
-        if (!state.hasWait())
+        if (state.getHold().hasUndoOf()) abandoned.setUndoOf(state.getHold().getUndoOf());
+        else if (!state.hasWait())
             abandoned
                     .setPart(state.getHold().getPart())
                     .setLacksCalls(state.getHold().getLacksCalls());
         var events = new ArrayList<ProcessEvent>();
-        if (!state.getCancelRequested() && !awaited.getCompensates() && abandoned.getPart() == 0)
-            events.add(ProcessWaits.cancelRequested());
+        if (!state.getCancelRequested()
+                && !awaited.getCompensates()
+                && abandoned.getPart() == 0
+                && !abandoned.hasUndoOf()) events.add(ProcessWaits.cancelRequested());
         events.add(
                 recorded(ProcessRecord.newBuilder().setIntervention(abandoned).build()));
         if (state.hasWait()) events.add(waits.cancelled(awaited));

@@ -55,6 +55,7 @@ public final class ProcessEvents {
             case REPORTED -> state.setProgress(event.getReported().getProgress());
             case ENDED -> end(state, event.getEnded());
             case FORGOTTEN -> state.clearForgetsBy();
+            case COUNTED -> EarlierUses.count(state);
             case DUE -> {}
             default -> throw new IllegalStateException("a later release of Parvi has stored this event");
         }
@@ -68,6 +69,7 @@ public final class ProcessEvents {
                 .setRequest(requestOf(started))
                 .setRequestShape(started.getRun().getShape())
                 .setName(started.getRun().getDigest())
+                .setCountsInputs(started.getCountsInputs())
                 .setJournaled(started.hasRun());
     }
 
@@ -76,6 +78,7 @@ public final class ProcessEvents {
         var signals = state.getSignalsList().stream()
                 .filter(each -> each.getKind() == ProcessCall.Kind.SIGNAL)
                 .toList();
+        Unsettled.collect(state, Calls.timestamp(Instant.ofEpochMilli(run.getTimeMillis())));
         if (state.getRuns() == 0) state.setFirstRequest(state.getRequest());
         state.setRuns(state.getRuns() + 1)
                 .setRunStartedAt(Calls.timestamp(Instant.ofEpochMilli(run.getTimeMillis())))
@@ -87,6 +90,7 @@ public final class ProcessEvents {
             state.setForgetsBy(
                     Calls.timestamp(Instant.ofEpochMilli(run.getTimeMillis()).plus(FORGOTTEN_WITHIN)));
         state.getCallsList().stream()
+                .filter(call -> call.getKind() != ProcessCall.Kind.STEP || !EarlierUses.countsInputs(state))
                 .flatMap(ProcessEvents::subjectOf)
                 .map(ProcessEvents::bucketOf)
                 .distinct()
@@ -122,7 +126,7 @@ public final class ProcessEvents {
 
     /** Returns false for the events of a turn that goes well, which the worker may read a moment later. */
     public static boolean isUrgentForWorker(ProcessEvent event) {
-        if (event.hasAttempted()) return false;
+        if (event.hasAttempted() || event.hasCounted()) return false;
         if (event.hasRecorded())
             return event.getRecorded().hasHold() || event.getRecorded().hasIntervention();
         return !event.hasEnded() || event.getEnded().getParentsCount() > 0;
@@ -202,6 +206,7 @@ public final class ProcessEvents {
     private static void end(ProcessState.Builder state, ProcessEnded end) {
         if (state.getJournaled()) end.getCallsList().forEach(call -> put(state, call));
         else state.addAllCalls(end.getCallsList());
+        Unsettled.collect(state, end.getTime());
         var calls = state.getCallsList().stream().map(Calls::withoutData).toList();
         var signals = state.getSignalsList().stream().map(Calls::withoutData).toList();
         state.clearSignals()
@@ -209,6 +214,7 @@ public final class ProcessEvents {
                 .clearCalls()
                 .addAllCalls(calls)
                 .clearVisits()
+                .clearInputUses()
                 .clearFailure()
                 .clearHold()
                 .clearAttempt();

@@ -127,7 +127,7 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
 
     private static boolean isCancellable(ProcessWait wait) {
         var call = wait.getCall();
-        return !call.getCompensates()
+        return Calls.isCancellable(call)
                 && call.getKind() != Kind.PROCESS
                 && (!call.hasJoin() || call.getJoin().getMode() == ProcessJoin.Mode.FIRST);
     }

@@ -45,7 +45,7 @@ public final class Tasks {
     public static List<String> runningChildren(ProcessState state) {
         var ended = endedChildren(state);
         return state.getCallsList().stream()
-                .filter(call -> !call.getCompensates() && isRunningChild(call, ended))
+                .filter(call -> Calls.isCancellable(call) && isRunningChild(call, ended))
                 .map(Calls::receiverOf)
                 .toList();
     }
@@ -89,7 +89,7 @@ public final class Tasks {
     }
 
     static boolean isStopping(ProcessState state, ProcessCall call) {
-        return call.getTask().getStops() || state.getCancelRequested() && !call.getCompensates();
+        return call.getTask().getStops() || state.getCancelRequested() && Calls.isCancellable(call);
     }
 
     /** Returns a step whose code has failed, or to which the replay has not got, in its last attempt. */

@@ -98,6 +98,12 @@ class DeliveryLines implements WorkerHost.Observer {
     }
 
     @Override
+    public void onUnsettled(String sentence) {
+        metrics.onUnsettled();
+        LOG.warn("The process {}", sentence.replaceAll("\\p{Cntrl}", "?"));
+    }
+
+    @Override
     public void onAdvice(String sentence) {
         if (advice.size() < ADVICE_MAX && advice.add(sentence))
             LOG.warn("In {}, {}", consumer, sentence.replaceAll("\\p{Cntrl}", "?"));

@@ -27,14 +27,16 @@ final class NodeTurns implements ShardedEntities.Turns {
         this.hints = hints;
         for (var consumer : shared.consumers()) {
             var type = consumer.type().name();
-            if (consumer instanceof DurableProcess<?, ?> process)
+            if (consumer instanceof DurableProcess<?, ?> process) {
+                var lines = new DeliveryLines(process.name());
+                lines.metrics.expectUnsettled();
                 byType.put(
                         type,
                         new OwnedTurns(
-                                new NodeHost(shared, type, new DeliveryLines(process.name())),
+                                new NodeHost(shared, type, lines),
                                 process,
                                 left -> hints.onStored(type, left.log(), left.revision())));
-            else withOtherConsumers.add(type);
+            } else withOtherConsumers.add(type);
         }
     }
 

@@ -94,6 +94,10 @@ public final class MemoryNode implements EntityClient {
         workers.setStepLength(step, length);
     }
 
+    public void failOnUnsettled() {
+        workers.unsettled.failFromNow();
+    }
+
     public DeliveryStore store() {
         return store;
     }
@@ -228,6 +232,7 @@ public final class MemoryNode implements EntityClient {
         }
         if (first instanceof Error error) throw error;
         if (first != null) throw (RuntimeException) first;
+        workers.requireSettled();
     }
 
     private MemoryEntity copyOf(String entity) {

@@ -81,6 +81,8 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
 
     private boolean isDelivering;
     private boolean hasEnded;
+    final UnsettledReports unsettled = new UnsettledReports();
+    private @Nullable String unsettledFailure;
     private @Nullable Throwable failure;
     private @Nullable Throwable thrown;
 
@@ -333,6 +335,13 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
         return ProcessWorker.find(type, code);
     }
 
+    /** Throws after all events are handled, because a failed delivery would skip the next run. */
+    void requireSettled() {
+        var sentence = unsettledFailure;
+        unsettledFailure = null;
+        if (sentence != null) throw new AssertionError(sentence);
+    }
+
     void setStepLength(String step, Duration length) {
         stepLengths.put(step, length);
     }
@@ -345,6 +354,11 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
     @Override
     public boolean isStrict() {
         return true;
+    }
+
+    @Override
+    public void onUnsettled(String sentence) {
+        unsettled.report(sentence, error -> unsettledFailure = error);
     }
 
     @Override

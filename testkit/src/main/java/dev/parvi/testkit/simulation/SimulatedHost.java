@@ -155,6 +155,11 @@ class SimulatedHost implements TurnHost, WorkerHost.Observer {
     }
 
     @Override
+    public void onUnsettled(String sentence) {
+        cluster.application().surroundings().unsettled.report(sentence, loop::fail);
+    }
+
+    @Override
     public Observer observer() {
         return this;
     }

@@ -25,6 +25,7 @@ public final class Surroundings {
 
     final Map<String, Retention> shortened = new HashMap<>();
     final Map<String, Duration> stepLengths = new HashMap<>();
+    final UnsettledReports unsettled = new UnsettledReports();
     int recoveryPercent = 25;
     long journalFromMillis;
     boolean forcesPurges;
@@ -50,6 +51,10 @@ public final class Surroundings {
 
     public void setStepLength(String step, Duration length) {
         stepLengths.put(step, length);
+    }
+
+    public void failOnUnsettled() {
+        unsettled.failFromNow();
     }
 
     public void forcePurges() {

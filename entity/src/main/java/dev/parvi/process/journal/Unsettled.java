@@ -1,0 +1,52 @@
+package dev.parvi.process.journal;
+
+import com.google.protobuf.Timestamp;
+import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessState;
+import dev.parvi.protobuf.UnsettledEffect;
+import java.util.List;
+
+/** Keeps the effects that the runs of a process have neither taken nor undone. The last turn of a run has marked their calls. */
+public final class Unsettled {
+    /** The reply of {@code Get} must fit into a message between nodes. */
+    private static final int SHOWN_MAX = 200;
+
+    private Unsettled() {}
+
+    static int countMarked(ProcessState state) {
+        return (int)
+                state.getCallsList().stream().filter(ProcessCall::hasUnsettled).count();
+    }
+
+    /** Adds the effects of the run that ends. All of them stay for now, because the worker logs them from the state. */
+    static void collect(ProcessState.Builder state, Timestamp time) {
+        var added = state.getCallsList().stream()
+                .filter(ProcessCall::hasUnsettled)
+                .map(call -> call.getUnsettled().toBuilder()
+                        .setWhat(Calls.describe(call))
+                        .setRun(state.getRuns() + 1)
+                        .setTime(time)
+                        .build())
+                .toList();
+        if (added.isEmpty()) return;
+        var kept = last(state.getUnsettledList(), Math.max(0, SHOWN_MAX - added.size()));
+        state.clearUnsettled()
+                .addAllUnsettled(kept)
+                .addAllUnsettled(added)
+                .setUnsettledTotal(state.getUnsettledTotal() + added.size());
+    }
+
+    public static List<UnsettledEffect> shown(ProcessState state) {
+        return last(state.getUnsettledList(), SHOWN_MAX);
+    }
+
+    public static List<UnsettledEffect> last(List<UnsettledEffect> effects, int count) {
+        return List.copyOf(effects.subList(Math.max(0, effects.size() - count), effects.size()));
+    }
+
+    public static String describe(UnsettledEffect effect) {
+        return effect.getWhat() + (effect.getWhat().endsWith(effect.getKey()) ? "" : " with the key " + effect.getKey())
+                + (effect.getSucceeded() ? " has succeeded" : " may have taken effect") + " in run " + effect.getRun()
+                + ", and was neither taken nor undone";
+    }
+}
