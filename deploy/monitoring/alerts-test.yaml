@@ -268,6 +268,22 @@ tests:
               summary: 'Steps of wire-process keep failing'
               description: 'Their processes wait for the next attempt. Another system may be down.'
               runbook: docs/runbook.md#parviprocessstepfails
+  - name: ParviProcessEffectUnsettled
+    interval: 1m
+    input_series:
+      - series: 'parvi_processes_unsettled_effects_total{consumer="wire-process",instance="a"}'
+        values: '0 1x30'
+    alert_rule_test:
+      - alertname: ParviProcessEffectUnsettled
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels:
+              consumer: wire-process
+              severity: warning
+            exp_annotations:
+              summary: 'Processes of wire-process have left unsettled effects'
+              description: 'An effect such as a charge may stand although its process has not accounted for it.'
+              runbook: docs/runbook.md#parviprocesseffectunsettled
   - name: ParviLimitBehind
     interval: 1m
     input_series:
@@ -648,6 +664,8 @@ tests:
         values: '0x60'
       - series: 'parvi_processes_step_failures_total{consumer="wire-process",instance="a"}'
         values: '0 2x59'
+      - series: 'parvi_processes_unsettled_effects_total{consumer="wire-process",instance="a"}'
+        values: '0x60'
       - series: 'parvi_limit_wait_seconds{limit="provider",instance="a"}'
         values: '100x60'
       - series: 'parvi_processes_age_seconds{type="wire",instance="a"}'
@@ -719,6 +737,8 @@ tests:
       - alertname: ParviConsumerFails
         eval_time: 50m
       - alertname: ParviProcessStepFails
+        eval_time: 50m
+      - alertname: ParviProcessEffectUnsettled
         eval_time: 50m
       - alertname: ParviProcessDoesNotEnd
         eval_time: 50m

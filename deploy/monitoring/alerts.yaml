@@ -129,6 +129,14 @@ groups:
           summary: 'Steps of {{ $labels.consumer }} keep failing'
           description: 'Their processes wait for the next attempt. Another system may be down.'
           runbook: docs/runbook.md#parviprocessstepfails
+      - alert: ParviProcessEffectUnsettled
+        expr: 'sum by (job, namespace, service, consumer) (increase(parvi_processes_unsettled_effects_total[1h])) > 0'
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Processes of {{ $labels.consumer }} have left unsettled effects'
+          description: 'An effect such as a charge may stand although its process has not accounted for it.'
+          runbook: docs/runbook.md#parviprocesseffectunsettled
       - alert: ParviLimitBehind
         expr: 'max by (job, namespace, service, limit) (parvi_limit_wait_seconds) > 1800'
         for: 5m

@@ -34,6 +34,12 @@
  * replays the function up to its code, runs that, and reports the outcome. The entity stores each report as the event <b>attempted</b> ({@code
  * TaskReports}). The function reads an outcome only after a wait has <i>closed</i> the task, so reports need not be ordered with turns.
  *
+ * <h2>The end of a run</h2>
+ *
+ * <p>{@code RunEffects} notes which effects the function has taken, kept or undone. Before the run ends, it marks the calls of all others, and the
+ * entity keeps them beyond the run ({@code Unsettled}). Before a next run, the event <b>counted</b> adds the steps to {@code EarlierUses}, from which
+ * their next keys follow.
+ *
  * <h2>Failures</h2>
  *
  * <p>A turn needs only a state and a client, so any node can run it. Each write names the number of records that its runner has seen, and the entity
@@ -46,7 +52,7 @@
  *
  * <h2>Changed code</h2>
  *
- * <p>A replay must make the recorded calls in their order, with at least as many compensations registered, and must be able to read their outcomes.
+ * <p>A replay must make the recorded calls in their order, with at least as many compensations between them, and must be able to read their outcomes.
  * Nothing takes effect before it has met all of them. Otherwise the process is held, as it is for a bug, a limit or a misuse. All of these unwind the
  * function with a {@code Stop}, so only a decision of the business reaches it as a {@code Rejection}.
  *

@@ -29,7 +29,8 @@ final class CheckoutTest implements PaymentProvider {
             .with(new Checkout(this))
             .with(new Cancellations())
             .with(new Refunds(this))
-            .with(new Voided());
+            .with(new Voided())
+            .failingOnUnsettled();
     private final ConcertClient.BlockingConcertClient concerts = ConcertClient.blocking(entities);
     private @Nullable RuntimeException afterCharge;
 

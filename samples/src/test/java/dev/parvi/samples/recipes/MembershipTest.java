@@ -23,8 +23,9 @@ final class MembershipTest {
     private static final Plan PLAN = plan(START.plus(ofDays(1)), 500);
 
     private final Map<String, Long> charges = new LinkedHashMap<>();
-    private final InMemoryEntities entities =
-            InMemoryEntities.of(Clock.fixed(START, ZoneOffset.UTC)).with(new Membership(charges::put));
+    private final InMemoryEntities entities = InMemoryEntities.of(Clock.fixed(START, ZoneOffset.UTC))
+            .with(new Membership(charges::put))
+            .failingOnUnsettled();
     private final MembershipClient.BlockingMembershipClient members = MembershipClient.blocking(entities);
 
     @Test

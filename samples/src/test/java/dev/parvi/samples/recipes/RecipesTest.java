@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Test;
 final class RecipesTest {
     private static final GetRequest GET = GetRequest.getDefaultInstance();
 
-    private final InMemoryEntities client =
-            InMemoryEntities.of(Clock.systemUTC(), new Account()).with(new Wire());
+    private final InMemoryEntities client = InMemoryEntities.of(Clock.systemUTC(), new Account())
+            .with(new Wire())
+            .failingOnUnsettled();
     private final AccountClient accounts = AccountClient.of(client);
 
     @Test

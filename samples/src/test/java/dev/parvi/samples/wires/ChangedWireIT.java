@@ -13,6 +13,8 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.Retry;
+import dev.parvi.entity.StepFailed;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.process.ProcessContext;
 import dev.parvi.protobuf.HoldReason;
@@ -41,6 +43,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -223,6 +226,64 @@ final class ChangedWireIT {
         assertThat(run(new ProcessesCommand(), "wire/retried")).contains("tried again: compensation 1");
         assertThat(run(new ProcessesCommand(), "wire/left-out"))
                 .contains("abandoned: compensation 1 at the call Withdraw of account/left-out");
+    }
+
+    @Test
+    void an_operator_tries_a_failed_undo_again_or_leaves_it_out_and_the_function_completes() {
+        var isRepaired = new AtomicBoolean();
+        for (var id : List.of("undo-retried", "undo-left-out")) {
+            begin(id, process -> {
+                process.onFailure(() -> pay(process, "reversed"));
+                try {
+                    process.step(
+                            "charge",
+                            1,
+                            Retry.times(1),
+                            key -> {
+                                throw new IOException("no answer");
+                            },
+                            done -> {
+                                if (!isRepaired.get()) throw new StepFailed("no");
+                            });
+                } catch (StepFailed failed) {
+                    process.undo(failed);
+                }
+            });
+            awaitHold(id, HoldReason.COMPENSATION_FAILED);
+        }
+
+        isRepaired.set(true);
+        run(new ProcessesCommand(), "wire/undo-retried", "--retry");
+        run(new ProcessesCommand(), "wire/undo-left-out", "--abandon");
+
+        assertThat(List.of(end("undo-retried"), end("undo-left-out"))).containsOnly(ProcessInfo.Status.COMPLETED);
+        assertThat(balance("reversed")).isZero();
+        assertThat(run(new ProcessesCommand(), "wire/undo-retried")).doesNotContain("unsettled");
+        assertThat(run(new ProcessesCommand(), "wire/undo-left-out"))
+                .contains("abandoned: the undo of the step", "unsettled: the step \"charge\" with the key")
+                .doesNotContain("marker");
+    }
+
+    @Test
+    void a_cancellation_during_a_run_compensates_that_run_instead_of_continuing() {
+        var isScreening = new AtomicBoolean();
+        var cancelled = new CountDownLatch(1);
+        begin("continuing", process -> {
+            process.step("screen", key -> {
+                isScreening.set(true);
+                cancelled.await();
+            });
+            pay(process, "continuing");
+            process.onFailure(() -> pay(process, "continuing-refund"));
+            process.continueWith(wire("a", "b", 2));
+        });
+        await().atMost(WAIT_MAX).untilTrue(isScreening);
+
+        WireHttpClient.of(parvi, "continuing").cancel().send();
+        cancelled.countDown();
+
+        assertThat(end("continuing")).isEqualTo(ProcessInfo.Status.CANCELLED);
+        assertThat(List.of(balance("continuing"), balance("continuing-refund"))).containsOnly(1L);
     }
 
     @Test

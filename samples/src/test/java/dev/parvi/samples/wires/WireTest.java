@@ -18,8 +18,9 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class WireTest {
-    private final InMemoryEntities entities =
-            InMemoryEntities.of(Clock.systemUTC(), new Account()).with(new Wire());
+    private final InMemoryEntities entities = InMemoryEntities.of(Clock.systemUTC(), new Account())
+            .with(new Wire())
+            .failingOnUnsettled();
 
     @Test
     void a_large_amount_waits_a_day_for_its_approval() {

@@ -61,7 +61,7 @@ final class EditSimulationTest {
 
     @Test
     void a_journal_that_does_not_count_compensations_is_found() {
-        assertFound("skipped", withCalls(ProcessCall.Builder::clearCompensations));
+        assertFound("skipped", withCalls(call -> call.clearCompensations().clearRegistered()));
     }
 
     @Test
