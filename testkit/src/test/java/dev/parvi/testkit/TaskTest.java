@@ -8,6 +8,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.parvi.entity.Limit;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.process.ProcessContext;
@@ -20,6 +21,7 @@ import dev.parvi.testkit.errands.Note;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -192,6 +194,24 @@ final class TaskTest extends ErrandFixture {
         entities.advance(ofDays(2));
         assertThat(errands.get("e").getHeld()).isEqualTo(HoldReason.UNSTORABLE_RESULT);
         assertThat(log).hasSize(1);
+    }
+
+    @Test
+    void queued_tasks_share_the_replay_that_checks_their_code() {
+        var replays = new AtomicInteger();
+        var retry = PATIENT.limitedBy(Limit.named("mail").atOnce(1));
+        release(process -> {
+            replays.incrementAndGet();
+            process.all(IntStream.range(0, 50)
+                    .mapToObj(n -> process.startStep("mail", n, retry, log::add))
+                    .toList());
+        });
+
+        start("e");
+        entities.advance(ofHours(1));
+
+        assertThat(log).hasSize(50).doesNotHaveDuplicates();
+        assertThat(replays).hasValueLessThan(75);
     }
 
     @Test

@@ -135,26 +135,30 @@ final class TaskAttempt implements StepTicket.Holder {
                 .setRunner(host.limits().nextId())
                 .setNumber(listed.getTask().getClaims() + 1)
                 .build();
+        var shared = worker.checked(entity).flatMap(checked -> checked.with(listed, claim));
         var unused = send(report(ProcessReport.Kind.CLAIM))
                 .thenComposeAsync(
                         revision -> {
-                            if (revision == 0) return CompletableFuture.completedFuture(Optional.<Retry>empty());
-                            var claimed = worker.startAt(entity, revision);
-                            start = claimed;
-                            return TaskReplay.check(claimed, listed.getPlace()).thenApply(Optional::of);
+                            if (revision == 0) return CompletableFuture.completedFuture(Optional.<CheckedTasks>empty());
+                            if (shared.isPresent()) return CompletableFuture.completedFuture(shared);
+                            return TaskReplay.check(worker.startAt(entity, revision), listed.getPlace())
+                                    .thenApply(Optional::of);
                         },
                         host::run)
                 .whenCompleteAsync(
-                        (retry, failure) -> {
+                        (checked, failure) -> {
                             if (failure != null) onUnreached(Failures.cause(failure));
-                            else if (isStopped || retry.isEmpty()) release(report(ProcessReport.Kind.UNUSED));
-                            else onChecked(retry.get(), next);
+                            else if (isStopped || checked.isEmpty()) release(report(ProcessReport.Kind.UNUSED));
+                            else onChecked(checked.get(), next);
                         },
                         worker);
     }
 
-    private void onChecked(Retry retry, StepTicket next) {
-        var policy = ProcessSteps.policyOf(retry);
+    private void onChecked(CheckedTasks checked, StepTicket next) {
+        start = checked.start();
+        worker.share(entity, checked);
+        var policy =
+                ProcessSteps.policyOf(Objects.requireNonNull(checked.policies().get(listed.getPlace())));
         var task = listed.getTask();
         stage = Stage.READY;
         if (policy.getLimit().getName().equals(task.getLimit().getName())

@@ -5,6 +5,8 @@ import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.Retry;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.HoldReason;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class TaskReplay extends JournalEffects {
     private final int place;
     private final @Nullable Consumer<StepCode> attempt;
+    private final Map<Integer, Retry> policies = new HashMap<>();
     private volatile @Nullable StepCode found;
 
     private TaskReplay(TurnRunner.Start start, int place, @Nullable Consumer<StepCode> attempt) {
@@ -23,11 +26,14 @@ final class TaskReplay extends JournalEffects {
         this.attempt = attempt;
     }
 
-    /** Replays all recorded calls, because no step may run under code that differs. Completes with the policy of the step. */
-    static CompletableFuture<Retry> check(TurnRunner.Start start, int place) {
-        return new TaskReplay(start, place, null)
-                .replay(start)
-                .thenApply(code -> code.step().retry());
+    /** Replays all recorded calls, because no step may run under code that differs. */
+    static CompletableFuture<CheckedTasks> check(TurnRunner.Start start, int place) {
+        var replay = new TaskReplay(start, place, null);
+        return replay.replay(start)
+                .thenApply(code -> new CheckedTasks(
+                        start,
+                        replay.policies,
+                        start.state().getCalls(place).getTask().getTrace()));
     }
 
     /** Makes the attempt within a replay on this thread, so that its code sees the variables and the open resources of its place. */
@@ -46,6 +52,7 @@ final class TaskReplay extends JournalEffects {
 
     @Override
     public void onTask(int at, Supplier<StepCode> code) {
+        if (attempt == null) policies.put(at, code.get().step().retry());
         if (at != place) return;
         var own = code.get();
         found = own;

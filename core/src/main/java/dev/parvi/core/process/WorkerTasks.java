@@ -51,6 +51,9 @@ public final class WorkerTasks implements Executor {
     /** A search loads this many processes at a time. */
     private static final int RECOVERED_AT_ONCE = 16;
 
+    /** With fewer tasks, a replay costs less than keeping the states of all processes in the queues. */
+    private static final int SHARED_FROM = 3;
+
     /** An attempt that outlives its worker gets no events, and asks this often whether it is cancelled. */
     private static final Duration ASKED_EVERY = Duration.ofSeconds(1);
 
@@ -73,6 +76,9 @@ public final class WorkerTasks implements Executor {
         long revision;
 
         boolean isReading;
+
+        @Nullable
+        CheckedTasks checked;
 
         /** Completes after the next read that begins. */
         @Nullable
@@ -271,6 +277,7 @@ public final class WorkerTasks implements Executor {
     }
 
     private void apply(String entity, Entry entry, ProcessProgress progress) {
+        if (entry.checked != null && !entry.checked.isCurrent(progress)) entry.checked = null;
         var listed = progress.getTasksList().stream().collect(Collectors.toMap(ProcessCall::getPlace, step -> step));
         entry.byPlace
                 .entrySet()
@@ -291,6 +298,15 @@ public final class WorkerTasks implements Executor {
             Objects.requireNonNull(byProcess.get(entity)).byPlace.remove(place);
             var unused = refresh(entity, revision);
         });
+    }
+
+    Optional<CheckedTasks> checked(String entity) {
+        return Optional.ofNullable(byProcess.get(entity)).map(entry -> entry.checked);
+    }
+
+    void share(String entity, CheckedTasks checked) {
+        var entry = Objects.requireNonNull(byProcess.get(entity));
+        if (entry.byPlace.size() >= SHARED_FROM) entry.checked = checked;
     }
 
     /** Returns what a replay of this revision starts from. Thread-safe, and blocks. */

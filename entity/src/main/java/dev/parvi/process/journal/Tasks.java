@@ -59,8 +59,12 @@ public final class Tasks {
     }
 
     static Stream<ProcessCall> awaited(ProcessState state) {
-        return state.getWait().getCall().getJoin().getMembersList().stream()
-                .map(place -> state.getCalls(place).toBuilder().setPlace(place).build());
+        return state.getWait().getCall().getJoin().getMembersList().stream().map(place -> {
+            var call = state.getCalls(place);
+            return call.getPlace() == place
+                    ? call
+                    : call.toBuilder().setPlace(place).build();
+        });
     }
 
     static Set<String> endedChildren(ProcessState state) {
