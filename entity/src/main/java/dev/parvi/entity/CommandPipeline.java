@@ -325,6 +325,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         for (var event : events) {
             var rejection = version.rejectionOfOutput(command, "event", event);
             if (rejection != null) return new Decision.Answer(rejection);
+            var refusal = Mailbox.refusalOf(command, next, event);
+            if (refusal != null) return new Decision.Answer(refusal);
             next = entity.apply(next, event);
         }
         Message reply = ((Function<S, ? extends Message>) persist.reply()).apply(next);

@@ -168,6 +168,8 @@ public abstract class ProcessEntity extends Entity<ProcessState, ProcessEvent> {
                 && !(awaited.getKind() == Kind.SIGNAL
                         && state.getWait().getUntil().equals(Calls.timestamp(Instant.MAX))))
             info.setWaitsUntil(state.getWait().getUntil());
+        if (!state.getHold().getFullMailbox().isEmpty())
+            info.setWaitsFor("room in the mailbox of " + state.getHold().getFullMailbox());
         for (var signal : state.getSignalsList())
             if (signal.getKind() == Kind.SIGNAL) info.addUnusedSignals(signal.getName());
         Tasks.faulty(state)

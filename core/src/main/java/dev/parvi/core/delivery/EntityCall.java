@@ -267,6 +267,7 @@ final class EntityCall {
             expiry = scope.host.watch(HandledMarks.judge(scope.host.store(), command));
             return null;
         }
+        if (RetryPolicy.isMailboxFull(command, outcome)) throw Withheld.untilRoomIn(command.entity());
         var verdict = RetryPolicy.of(command, outcome);
         if (verdict == RetryPolicy.Verdict.FINAL) onOutcome(outcome);
         else if (verdict == RetryPolicy.Verdict.FAILED) onFailed((Rejection) outcome);

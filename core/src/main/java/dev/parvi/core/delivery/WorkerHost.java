@@ -90,6 +90,11 @@ public interface WorkerHost {
         return pause;
     }
 
+    /** Runs the task when the full mailbox of a process may have room. Only a test can see that: other hosts return false, and the worker retries. */
+    default boolean watchMailbox(String process, Runnable onRoom) {
+        return false;
+    }
+
     /** Throws if the code of steps must not run here. */
     default void beforeStep() {}
 

@@ -1,8 +1,11 @@
 package dev.parvi.core.positions;
 
+import dev.parvi.entity.util.Refusals;
 import dev.parvi.protobuf.HeldEntity;
 import dev.parvi.protobuf.HoldReason;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Parvi holds an event or a process on purpose. */
 public final class Withheld extends RuntimeException {
@@ -16,14 +19,20 @@ public final class Withheld extends RuntimeException {
             "earlier events were removed");
 
     private final HoldReason reason;
+    private final @Nullable String fullMailbox;
 
     public Withheld(String sentence) {
         this(HoldReason.HOLD_REASON_UNSPECIFIED, sentence);
     }
 
     public Withheld(HoldReason reason, String sentence) {
+        this(reason, sentence, null);
+    }
+
+    private Withheld(HoldReason reason, String sentence, @Nullable String fullMailbox) {
         super(sentence, null, false, false);
         this.reason = reason;
+        this.fullMailbox = fullMailbox;
     }
 
     private static Withheld of(HoldReason reason, String rest) {
@@ -43,6 +52,19 @@ public final class Withheld extends RuntimeException {
         return of(
                 HoldReason.LACKING_EVENTS,
                 ": override startedFromState, with an empty body if the consumer does not need them");
+    }
+
+    /** This hold ends without an operator. It has no reason of its own, because earlier releases fail on a position with an unknown one. */
+    public static Withheld untilRoomIn(String process) {
+        return new Withheld(
+                HoldReason.NO_OUTCOME,
+                Refusals.fullMailbox(process) + "; the signal is retried until there is room",
+                process);
+    }
+
+    /** Returns the process whose full mailbox has caused the failure, if any. */
+    public static Optional<String> fullMailboxOf(@Nullable Throwable failure) {
+        return Optional.ofNullable(failure instanceof Withheld withheld ? withheld.fullMailbox : null);
     }
 
     public static HoldReason reasonOf(Throwable failure) {

@@ -40,6 +40,7 @@ final class CommandRetries {
                                 ? new NotServing("the owner lacks an event")
                                 : outcome)
                 .thenCompose(outcome -> {
+                    if (RetryPolicy.isMailboxFull(command, outcome)) throw Withheld.untilRoomIn(command.entity());
                     var verdict = RetryPolicy.of(command, outcome);
                     if (verdict == RetryPolicy.Verdict.FINAL) return CompletableFuture.completedFuture(outcome);
                     if (verdict == RetryPolicy.Verdict.FAILED || host.tick().uptime() >= until || host.isEnding())

@@ -311,6 +311,7 @@ public final class TurnRunner {
                 .setPart(journal.part())
                 .setSubject(subjectOf(cause))
                 .setLacksCalls(journal.lacksCalls());
+        Withheld.fullMailboxOf(cause).ifPresent(hold::setFullMailbox);
         if (state.getJournaled()) {
             journal.calls().dropUnstored(journal.part());
             journal.visits().dropUnstored(journal.part());

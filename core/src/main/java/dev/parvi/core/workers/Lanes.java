@@ -10,6 +10,7 @@ import dev.parvi.core.limits.LimitRules;
 import dev.parvi.core.limits.StepTicket;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.core.positions.Withheld;
 import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.timers.Schedule;
@@ -305,7 +306,12 @@ final class Lanes {
         var page = pageOf.get(lane);
         if (page != null && (failure != null || lane.isEmpty())) page.busy.remove(lane);
         if (failure instanceof StepWaits waits) await(lane, waits);
-        else if (failure != null) {
+        else if (Withheld.fullMailboxOf(failure)
+                .filter(process -> host.watchMailbox(process, () -> resume(lane)))
+                .isPresent()) {
+            lane.await(null);
+            host.observer().onWaiting(lane.entity());
+        } else if (failure != null) {
             var event = lane.first();
             var shown = event == null ? lane.next() : event.shownRevision();
             lane.onFailed(failure, now);
@@ -321,19 +327,20 @@ final class Lanes {
         }
     }
 
+    private void resume(Lane lane) {
+        permitted.add(lane);
+        host.wake();
+    }
+
     private void await(Lane lane, StepWaits waits) {
-        Runnable resume = () -> {
-            permitted.add(lane);
-            host.wake();
-        };
         lane.await(waits.limit()
                 .map(limit -> host.limits()
                         .enqueue(
                                 LimitRules.useOf(limit),
                                 lane.waitingSince(host.limits().host().millis()),
-                                granted -> resume.run()))
+                                granted -> resume(lane)))
                 .orElse(null));
-        if (waits.limit().isEmpty()) host.limits().host().after(host.withJitter(waits.pause()), resume);
+        if (waits.limit().isEmpty()) host.limits().host().after(host.withJitter(waits.pause()), () -> resume(lane));
         host.observer().onWaiting(lane.entity());
     }
 

@@ -1,6 +1,5 @@
 package dev.parvi.process.journal;
 
-import com.google.protobuf.ByteString;
 import dev.parvi.entity.Rejection;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessCall.Kind;
@@ -26,8 +25,6 @@ import java.util.stream.Stream;
  * @param isJournaled whether the next turn is recorded in the journal
  */
 public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled) {
-    private static final int SIGNALS_MAX = 1_000;
-    private static final int SIGNAL_BYTES_MAX = 512 << 10;
 
     /** A process that waits for another or for tasks asks for them again this often. Its timer also keeps it from expiring. */
     private static final Duration JOINED_EVERY = Duration.ofDays(1);
@@ -72,20 +69,11 @@ public record ProcessWaits(ProcessState state, Instant now, boolean isJournaled)
                 || wait.hasJoin() && !wait.getJoin().getTimed();
     }
 
+    /** The pipeline limits the signals that are kept, because its answer depends on the sender. */
     public List<ProcessEvent> signal(ProcessCall signal) {
         requireRunning();
         if (answers(signal, state.getWait().getCall())) return endedBy(signal);
-        var kept = state.getSignalsList().stream()
-                .filter(each -> each.getKind() == Kind.SIGNAL)
-                .toList();
-        var bytes = kept.stream()
-                .map(ProcessCall::getValue)
-                .mapToLong(ByteString::size)
-                .sum();
-        if (kept.size() >= SIGNALS_MAX || bytes + signal.getValue().size() > SIGNAL_BYTES_MAX)
-            throw Rejection.of(
-                    Rejection.Code.RESOURCE_EXHAUSTED,
-                    "a process keeps at most 1,000 signals with 512 KiB until it waits for them");
+
         return List.of(event().setSignalled(signal).build());
     }
 

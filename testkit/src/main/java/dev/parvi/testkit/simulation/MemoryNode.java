@@ -5,6 +5,7 @@ import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.LogPages;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.memory.InMemoryStore;
+import dev.parvi.core.outcomes.RetryPolicy;
 import dev.parvi.core.positions.DeliveryStore;
 import dev.parvi.core.removal.Aging;
 import dev.parvi.core.removal.Purger;
@@ -277,7 +278,7 @@ public final class MemoryNode implements EntityClient {
         public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
             var outcome = decide(command.withDeadline(Instant.MAX));
             return CompletableFuture.completedFuture(
-                    outcome instanceof NotServing absent
+                    outcome instanceof NotServing absent && !RetryPolicy.isMailboxFull(command, outcome)
                             ? Rejection.of(Rejection.Code.NOT_FOUND, absent.reason())
                             : outcome);
         }
@@ -307,6 +308,7 @@ public final class MemoryNode implements EntityClient {
         private void onEvent(Logs.Entry event) {
             hidden.add(new Hidden(event, count));
             onEvent.accept(event);
+            workers.onStored(event);
             var time = Instant.ofEpochMilli(event.event().getTimeMillis());
             var retention = typeOf(event.log()).retention();
             if (OwnEvents.isOwn(event.event())) ageAt(time, event.log());

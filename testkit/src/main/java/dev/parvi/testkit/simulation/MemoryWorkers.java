@@ -14,6 +14,7 @@ import dev.parvi.core.positions.PositionLog;
 import dev.parvi.core.positions.Positions;
 import dev.parvi.core.positions.Workers;
 import dev.parvi.core.process.ProcessWorker;
+import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.process.TurnHost;
 import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.core.timers.Schedule;
@@ -26,6 +27,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.util.EntityName;
 import dev.parvi.process.DurableProcess;
+import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.DeclaredConsumer;
 import dev.parvi.protobuf.HeldEntity;
 import java.time.Duration;
@@ -70,6 +72,9 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
 
     /** The entities whose steps wait for a limit or a pause. */
     private final Map<Running, Set<String>> waiting = new LinkedHashMap<>();
+
+    /** By process, the tasks that resume the senders that its full mailbox has delayed. */
+    private final Map<String, List<Runnable>> delayed = new HashMap<>();
 
     private String failedEntity = "";
     private final Set<String> advice = new HashSet<>();
@@ -141,6 +146,17 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
             if (first == null) first = failed;
         }
         return first;
+    }
+
+    @Override
+    public boolean watchMailbox(String process, Runnable onRoom) {
+        return delayed.computeIfAbsent(process, first -> new ArrayList<>()).add(onRoom);
+    }
+
+    /** Lets the senders to a full mailbox try again when its process has moved on. */
+    void onStored(Logs.Entry event) {
+        if (!delayed.containsKey(event.log()) || !ProcessEvents.endsTurn(StoredCalls.eventIn(event))) return;
+        for (var resume : Objects.requireNonNull(delayed.remove(event.log()))) alarms.after(Duration.ZERO, resume);
     }
 
     /** Delivers the events again whose steps may now run. Returns the first failure. */
