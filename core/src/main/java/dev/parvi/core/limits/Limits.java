@@ -5,6 +5,7 @@ import dev.parvi.protobuf.LimitDemands;
 import dev.parvi.protobuf.LimitMessage;
 import dev.parvi.protobuf.LimitRule;
 import dev.parvi.protobuf.LimitUse;
+import dev.parvi.protobuf.LimitView;
 import dev.parvi.protobuf.LimitsView;
 import java.time.Duration;
 import java.util.HashSet;
@@ -73,6 +74,20 @@ public final class Limits {
     /** Returns the limits of the whole cluster, as they were at the last check. */
     public synchronized LimitsView view() {
         return view;
+    }
+
+    /** Returns a warning for each of these names that no step in the cluster has used. Code names its limits only when it runs. */
+    public synchronized List<String> warningsOfUnused(Set<String> configured) {
+        var used = view.getLimitsList().stream()
+                .filter(LimitView::getUsed)
+                .map(LimitView::getName)
+                .toList();
+        return configured.stream()
+                .filter(name -> !used.contains(name))
+                .map(name -> "The setting parvi.limits names the limit " + name
+                        + ", which no step has used since the start. If the code has another name, the setting has no effect. Limits in use: "
+                        + (used.isEmpty() ? "none" : String.join(", ", used)))
+                .toList();
     }
 
     /** Pauses or resumes a limit in the whole cluster, for as long as any of its nodes runs. Completes when the coordinator has the change. */

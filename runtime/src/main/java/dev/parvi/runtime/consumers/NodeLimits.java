@@ -21,6 +21,8 @@ import org.apache.pekko.cluster.MemberStatus;
 
 /** Connects the limits of this node to its cluster, its clocks and its metrics. It outlives the workers, because a node that stops may still coordinate. */
 public final class NodeLimits implements LimitsHost, AutoCloseable {
+    private static final Duration UNUSED_AFTER = Duration.ofMinutes(5);
+
     private final Cluster cluster;
     private final ScheduledThreadPoolExecutor alarms = new ScheduledThreadPoolExecutor(
             1, Daemons.named("parvi-process-alarms"), new ThreadPoolExecutor.DiscardPolicy());
@@ -35,7 +37,12 @@ public final class NodeLimits implements LimitsHost, AutoCloseable {
         this.limits = new Limits(this, settings.rules());
         this.inbox = new Inbox<>(system, "parvi-limits", LimitMessage.parser(), limits::receive);
         this.checking = PeriodicTask.every(Limits.CHECKED_EVERY, "limits", this::check);
-        cluster.registerOnMemberUp(() -> after(Duration.ZERO, this::check));
+        cluster.registerOnMemberUp(() -> {
+            after(Duration.ZERO, this::check);
+            after(
+                    UNUSED_AFTER,
+                    () -> limits.warningsOfUnused(settings.rules().keySet()).forEach(DeliveryLines.LOG::warn));
+        });
     }
 
     public Limits limits() {

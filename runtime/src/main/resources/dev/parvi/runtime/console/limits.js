@@ -37,6 +37,6 @@ export function Limits({ isAllowed }) {
 
 function pauseOf({ rule, paused, retryAfterMillis }) {
   if (rule.paused) return "by a setting";
-  if (paused) return "by an operator";
+  if (paused) return "by an operator, until all nodes have stopped";
   return Number(retryAfterMillis) > 0 ? `for ${millis(Number(retryAfterMillis))}, as a step has asked` : "";
 }

@@ -81,6 +81,11 @@ public final class LimitsCommand implements Callable<Integer> {
                                             .print(limit)
                                     + System.lineSeparator()
                             : row(limit));
+        if (pauses && !json)
+            out.printf(
+                    Locale.ROOT,
+                    "%nThe pause is not stored: it ends if the only node restarts, or all nodes at once.%nTo keep it, set parvi.limits = [{name = %s, paused = on}].%n",
+                    only);
         out.flush();
         return StartFailure.Exit.OK.code();
     }

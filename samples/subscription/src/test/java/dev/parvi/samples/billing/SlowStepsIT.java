@@ -141,7 +141,7 @@ final class SlowStepsIT {
     void an_operator_pauses_and_resumes_a_limit() throws IOException {
         answerTo("paused").complete(null);
         eventually().until(() -> limits("--json").contains("pausable"));
-        limits("pausable", "--pause");
+        assertThat(limits("pausable", "--pause")).contains("The pause is not stored");
         post("paused/run");
         eventually()
                 .untilAsserted(
