@@ -16,6 +16,7 @@ import dev.parvi.testkit.errands.JarClient;
 import dev.parvi.testkit.errands.JarConsumer;
 import dev.parvi.testkit.errands.Note;
 import dev.parvi.testkit.errands.Summons;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -23,11 +24,12 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The process "inbox" takes no signals for three days. It erases its first run meanwhile, so the keys of delayed signals expire. */
+/** The process "inbox" takes no signals for a while. By default that is longer than its {@code keep}, so the keys of delayed signals expire. */
 final class FullMailboxTest extends ErrandFixture {
     private static final String LARGE = "x".repeat(600 << 10);
 
     private final List<Long> taken = new ArrayList<>();
+    private Duration delay = ofDays(70);
     private Consumer<ProcessContext> sender = process -> {};
     private Consumer<ProcessContext> afterSleep = process -> {};
 
@@ -40,7 +42,7 @@ final class FullMailboxTest extends ErrandFixture {
                     return process.continueWith(note("sleep", 0));
                 }
                 case "sleep" -> {
-                    process.sleep(ofDays(3));
+                    process.sleep(delay);
                     afterSleep.accept(process);
                 }
                 case "take" ->
@@ -77,6 +79,7 @@ final class FullMailboxTest extends ErrandFixture {
 
     @Test
     void a_consumer_with_its_own_key_is_delayed() {
+        delay = ofDays(3);
         onAdded((added, context) -> context.await(ErrandClient.of(
                         command -> context.ask(command.withKey("sale-" + added.getAmount(), false)))
                 .nudge("inbox", added)));
@@ -85,11 +88,12 @@ final class FullMailboxTest extends ErrandFixture {
 
     @Test
     void a_timer_is_delayed() {
+        delay = ofDays(1);
         fill();
         onAdded((added, context) ->
                 ErrandClient.of(context.at(START.plusSeconds(1))).nudge("inbox", added));
         add(2);
-        entities.advance(ofDays(4));
+        entities.advance(delay.plusDays(1));
         assertThat(taken).containsExactly(1L, 2L);
     }
 
@@ -100,7 +104,7 @@ final class FullMailboxTest extends ErrandFixture {
         start("sender");
         assertThat(errands.get("sender").getWaitsFor()).isEqualTo("room in the mailbox of errand/inbox");
 
-        entities.advance(ofDays(4));
+        entities.advance(delay.plusDays(1));
         assertThat(taken).containsExactly(1L, 2L);
         assertThat(statusOf("sender")).isEqualTo(Status.COMPLETED);
     }
@@ -118,7 +122,7 @@ final class FullMailboxTest extends ErrandFixture {
     void a_process_signals_itself_although_others_have_filled_its_mailbox() {
         fill();
         afterSleep = process -> ErrandClient.blocking(process).nudge("inbox", note("", 2));
-        entities.advance(ofDays(4));
+        entities.advance(delay.plusDays(1));
         assertThat(taken).containsExactly(1L, 2L);
     }
 
@@ -144,7 +148,7 @@ final class FullMailboxTest extends ErrandFixture {
         add(2);
         add(3);
         assertThat(errands.get("inbox").getUnusedSignalsCount()).isEqualTo(1);
-        entities.advance(ofDays(4));
+        entities.advance(delay.plusDays(1));
         assertThat(taken).containsExactly(1L, 2L, 3L);
     }
 

@@ -44,6 +44,44 @@ class WorkerTest {
     }
 
     @Test
+    void a_full_mailbox_uses_up_no_attempts() {
+        var usual = node.receiver;
+        fillMailbox();
+        node.reactions.put("s", context -> context.await(VirtualNode.send(context, "full", "Add", 1)));
+        node.add("s", 1).start().pass(1);
+        for (var minute = 0; minute < 400; minute++) {
+            node.clockErrorMillis += 64_000;
+            node.pass(1);
+        }
+        assertThat(node.received).hasSizeGreaterThan(400);
+        assertThat(node.held().get(0).getFailure()).contains("the mailbox of ledger/full is full");
+
+        node.receiver = command -> CompletableFuture.completedFuture(new NotServing("the entity is moving"));
+        node.kill().start().pass(150);
+        node.receiver = usual;
+        assertThat(node.pass(300).total("full")).isEqualTo(1);
+        assertThat(node.held()).isEmpty();
+    }
+
+    @Test
+    void code_that_blocks_on_a_full_mailbox_delays_no_other_entity() {
+        fillMailbox();
+        for (var n = 0; n < 100; n++) {
+            node.reactions.put(
+                    "s" + n,
+                    context -> VirtualNode.send(context, "full", "Add", 1).join());
+            node.add("s" + n, 1);
+        }
+        node.blocking().add("s", 1).start().pass(0.5);
+        assertThat(node.received).contains("s/1");
+    }
+
+    private void fillMailbox() {
+        node.receiver =
+                command -> CompletableFuture.completedFuture(new NotServing("the mailbox of ledger/full is full"));
+    }
+
+    @Test
     void a_worker_that_stops_waits_for_a_slow_delivery() {
         node.reactions.put("s/1", context -> context.await(slow));
         node.add("s", 1).add("s", 1).start().pass(0.5).beginStop().pass(14);
