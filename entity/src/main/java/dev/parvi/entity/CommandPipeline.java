@@ -572,7 +572,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
         static Rejection failed(EntityCommand command, Throwable failure) {
             var unknown = failure instanceof RuntimeException ? UnknownEnumValue.rejectionOf(command.request()) : null;
-            if (unknown != null) return unknown;
+            // A consumer may run a later release than this entity, and its rejection would be final.
+            if (unknown != null && command.origin().sender() != Origin.Sender.CONSUMER) return unknown;
             return Rejection.causedBy(
                     failure,
                     Rejection.Code.ENTITY_FAILED,

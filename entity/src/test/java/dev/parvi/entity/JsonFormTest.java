@@ -34,6 +34,7 @@ class JsonFormTest {
 
     private final PageEntity entity = new PageEntity();
     private final CommandPipeline<PageState, PageEvent> pipeline = CommandPipeline.of(entity, "a", LIMITS);
+    private Origin origin = Origin.CLIENT;
 
     static Stream<Arguments> faults() {
         return Stream.of(
@@ -128,6 +129,15 @@ class JsonFormTest {
     }
 
     @Test
+    void an_unknown_enum_number_from_a_consumer_gets_no_final_rejection() {
+        origin = Origin.ofEvent("steps", 1, "page/b");
+        var rejection =
+                (Rejection) send("Paint", Content.newBuilder().setColourValue(7).build());
+
+        assertThat(rejection.code()).isEqualTo(Rejection.Code.ENTITY_FAILED);
+    }
+
+    @Test
     void an_enum_number_that_makes_the_entity_fail_is_an_invalid_argument() {
         var unknown = Content.newBuilder().setColourValue(7).build();
         var rejection = (Rejection) send("Paint", unknown);
@@ -185,6 +195,6 @@ class JsonFormTest {
                 NOW.plusSeconds(1),
                 "",
                 "");
-        return pipeline.decide(command, NOW);
+        return pipeline.decide(command.withOrigin(origin), NOW);
     }
 }

@@ -5,6 +5,7 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.Refusals;
 import dev.parvi.metrics.NodeMetrics;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
     private static final String OVERSIZED = "Discarding oversized payload";
 
     private static final Rejection REQUEST_TOO_LONG =
-            Rejection.of(Rejection.Code.INVALID_ARGUMENT, "the request is too long to be sent between nodes");
+            Rejection.of(Rejection.Code.INVALID_ARGUMENT, Refusals.REQUEST_TOO_LONG);
 
     private static final Rejection QUERY_REPLY_TOO_LONG =
             Rejection.of(Rejection.Code.ENTITY_FAILED, "the reply is too long to be sent between nodes");

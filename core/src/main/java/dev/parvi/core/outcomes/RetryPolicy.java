@@ -41,6 +41,9 @@ public final class RetryPolicy {
                     // effect later. A webhook holds its event.
                     case ENTITY_FAILED ->
                         command.origin().sender() == Origin.Sender.CONNECTOR ? Verdict.FINAL : Verdict.FAILED;
+                    // The receiver has not seen such a request, and would accept it from its own node.
+                    case INVALID_ARGUMENT ->
+                        rejection.message().equals(Refusals.REQUEST_TOO_LONG) ? Verdict.FAILED : Verdict.FINAL;
                     default -> Verdict.FINAL;
                 },
                 notServing -> Verdict.RETRY,

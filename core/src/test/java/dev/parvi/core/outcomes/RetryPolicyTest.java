@@ -55,6 +55,12 @@ final class RetryPolicyTest {
     }
 
     @Test
+    void a_request_that_is_too_long_for_the_network_has_no_outcome() {
+        var tooLong = Rejection.of(Rejection.Code.INVALID_ARGUMENT, "the request is too long to be sent between nodes");
+        assertThat(RetryPolicy.of(OF_CONSUMER, tooLong)).isEqualTo(Verdict.FAILED);
+    }
+
+    @Test
     void pauses_double_up_to_their_limit() {
         assertThat(IntStream.of(1, 2, 3, 7, Integer.MAX_VALUE).mapToObj(RetryPolicy::pause))
                 .map(Duration::toMillis)
