@@ -325,6 +325,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
         for (var event : events) {
             var rejection = version.rejectionOfOutput(command, "event", event);
             if (rejection != null) return new Decision.Answer(rejection);
+            var refusal = Mailbox.refusalOf(command, next, event);
+            if (refusal != null) return new Decision.Answer(refusal);
             next = entity.apply(next, event);
         }
         Message reply = ((Function<S, ? extends Message>) persist.reply()).apply(next);
@@ -570,7 +572,8 @@ public final class CommandPipeline<S extends Message, E extends Message> {
 
         static Rejection failed(EntityCommand command, Throwable failure) {
             var unknown = failure instanceof RuntimeException ? UnknownEnumValue.rejectionOf(command.request()) : null;
-            if (unknown != null) return unknown;
+            // A consumer may run a later release than this entity, and its rejection would be final.
+            if (unknown != null && command.origin().sender() != Origin.Sender.CONSUMER) return unknown;
             return Rejection.causedBy(
                     failure,
                     Rejection.Code.ENTITY_FAILED,
