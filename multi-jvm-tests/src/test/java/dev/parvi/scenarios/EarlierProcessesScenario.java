@@ -148,6 +148,43 @@ class EarlierProcessesScenario {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = LAST_RELEASE, matches = ".+")
+    void later_runs_keep_their_keys_through_an_update_and_a_rollback() throws Exception {
+        var old = startOld(LAST_RELEASE, TestStore.SQLITE);
+        startAndAwaitApproval("old", "{\"runs\":4}");
+        killInNextCharge(old, "old");
+        var updated = cluster.start(NEW).awaitReady();
+        awaitApproval("old");
+        startAndAwaitApproval("new", "{\"runs\":4}");
+        killInNextCharge(updated, "old", "new");
+
+        old = cluster.start(OLD).awaitReady();
+        awaitApproval("old");
+        assertThat(TestNode.send("POST", old.url() + "/trade/new/approve", "{}").statusCode())
+                .isEqualTo(500);
+        old.terminate();
+
+        cluster.start(NEW).awaitReady();
+        for (var id : List.of("old", "old", "new", "new", "new")) api.post("/trade/" + id + "/approve", "{}");
+        for (var id : List.of("old", "new")) {
+            awaitStatus(id, "COMPLETED");
+            assertThat(Stream.of(4, 3, 2, 1)
+                            .map(left -> onlyCall(id + "/" + left + "/charge").key()))
+                    .doesNotHaveDuplicates();
+        }
+        assertThat(List.of("old/3/charge", "old/2/charge")).allMatch(this::hasRunOnBothReleases);
+        assertThat(provider.attemptsOf("new/3/charge")).hasSizeGreaterThan(1).allMatch(attempt -> isOn(NEW, attempt));
+    }
+
+    private void killInNextCharge(Node node, String... ids) {
+        var steps = provider.attempts.size() + ids.length;
+        var unused = provider.stall(node.name());
+        for (var id : ids) api.post("/trade/" + id + "/approve", "{}");
+        eventually().until(() -> provider.attempts.size() == steps);
+        node.kill();
+    }
+
+    @Test
     @EnabledIfSystemProperty(named = WITHOUT_JOURNAL, matches = ".+")
     void held_and_interrupted_processes_end_after_the_update() throws Exception {
         var old = startOld(WITHOUT_JOURNAL, TestStore.SQLITE);

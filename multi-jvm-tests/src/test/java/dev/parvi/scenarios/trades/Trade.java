@@ -57,6 +57,7 @@ public final class Trade extends DurableProcess<TradeRequest, TradeResult> {
 
     @Override
     protected TradeResult run(TradeRequest request, ProcessContext process) {
+        if (request.getRuns() > 0) return chargeInRuns(request.getRuns(), process);
         if (request.getWaitsFirst() && awaitApprove(process, Duration.ofDays(1)).isEmpty())
             throw new IllegalStateException("the test approves each trade");
         var id = process.id();
@@ -78,6 +79,12 @@ public final class Trade extends DurableProcess<TradeRequest, TradeResult> {
         process.step("charge", key -> call(id, "2/charge", key, tip));
         if (request.getRejects()) throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "sold out");
         return TradeResult.getDefaultInstance();
+    }
+
+    private TradeResult chargeInRuns(int left, ProcessContext process) {
+        process.step("charge", left % 2, key -> call(process.id(), left + "/charge", key, 0));
+        if (awaitApprove(process, Duration.ofDays(1)).isEmpty() || left == 1) return TradeResult.getDefaultInstance();
+        return process.continueWith(TradeRequest.newBuilder().setRuns(left - 1).build());
     }
 
     private static void payFees(ProcessContext process) {
