@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@link dev.parvi.entity.EventContext#once}: turns the attempts of its code into results, and results into values. */
@@ -172,12 +173,21 @@ public final class DurableStep<T> {
         }
     }
 
+    /** Reports each primitive component that a readable result lacks. */
+    void advise(StepResult result, Consumer<String> onAdvice) {
+        if (result.hasValue()) read(result, advice -> onAdvice.accept("the result of " + this + " " + advice));
+    }
+
     /** Returns null only if the code has. */
-    @SuppressWarnings({"unchecked", "NullAway"})
     T read(StepResult result) {
+        return read(result, advice -> {});
+    }
+
+    @SuppressWarnings({"unchecked", "NullAway"})
+    private T read(StepResult result, Consumer<String> onAdvice) {
         if (result.hasFailure()) throw new StepFailed(result.getFailure());
         try {
-            return (T) ResultValues.decode(Value.parseFrom(result.getValue()), type);
+            return (T) ResultValues.decode(Value.parseFrom(result.getValue()), type, onAdvice);
         } catch (InvalidProtocolBufferException damaged) {
             throw new IllegalArgumentException(damaged.getMessage(), damaged);
         }

@@ -75,6 +75,7 @@ final class StepRun {
         var recorded = actions.resultsOf(step.storedName());
         var readable = recorded.stream().filter(step::canRead).findFirst();
         if (readable.isPresent()) {
+            if (attempt == null) step.advise(readable.get(), host.observer()::onAdvice);
             actions.onRepeated(intent().action());
             host.run(() -> result.complete(readable.get()));
             return true;

@@ -34,6 +34,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -46,7 +47,7 @@ public final class OpenWork {
     private final Map<String, Entity<?, ?>> entities = new HashMap<>();
     private final UnaryOperator<EventConsumer<?>> creator;
     private final Consumer<Finding> onFinding;
-    private final Set<String> advice = new ConcurrentSkipListSet<>();
+    private final Map<String, Set<String>> advice = new ConcurrentSkipListMap<>();
 
     /** @param creator returns the instance of a consumer whose code can run. It is only called if that is necessary */
     public OpenWork(
@@ -60,8 +61,8 @@ public final class OpenWork {
         this.onFinding = onFinding;
     }
 
-    /** Returns what the replayed functions should change, although they are not held. */
-    public Set<String> advice() {
+    /** Returns what the replayed code should change, although it is not held. Each sentence has the processes or entities that it concerns. */
+    public Map<String, Set<String>> advice() {
         return advice;
     }
 
@@ -108,7 +109,7 @@ public final class OpenWork {
                         && StoreRetries.get(() -> Consequence.of(store, consumer.name(), event))
                                 .isEmpty()) return;
         try {
-            hostFor(consumer)
+            hostFor(consumer, event.log())
                     .deliver(creator.apply(consumer), event)
                     .filter(thrown -> Withheld.reasonOf(thrown) == HoldReason.CODE_DIFFERS
                             || isProcess && held.getAttempts() == 0)
@@ -138,7 +139,7 @@ public final class OpenWork {
 
     /** A process that is held for the same reason already is no finding about the new release. */
     private void rehearse(EventConsumer<?> process, Logs.Entry last) {
-        var host = hostFor(process);
+        var host = hostFor(process, last.log());
         var state = (ProcessState) new PastStates(host).after(last);
         if (state.getStatus() != ProcessInfo.Status.RUNNING || !state.hasWait() && !state.getJournaled()) return;
         try {
@@ -148,15 +149,20 @@ public final class OpenWork {
             var cause = Failures.cause(failed);
             if (!state.hasHold() || state.getHold().getReason() != Withheld.reasonOf(cause))
                 report(process, last, cause);
-            else advice.add(last.log() + " is held, and would stay so: " + cause);
+            else advice.put(last.log() + " is held, and would stay so: " + cause, Set.of());
         }
     }
 
-    private DryDelivery hostFor(EventConsumer<?> consumer) {
+    private DryDelivery hostFor(EventConsumer<?> consumer, String entity) {
+        var code = consumer instanceof DurableProcess
+                ? "process " + consumer.type().name()
+                : "consumer " + consumer.name();
         return new DryDelivery(
                 store,
                 entities,
-                sentence -> advice.add("In the process " + consumer.type().name() + ", " + sentence + "."));
+                sentence -> advice.computeIfAbsent(
+                                "In the " + code + ", " + sentence + ".", first -> new ConcurrentSkipListSet<>())
+                        .add(entity));
     }
 
     private synchronized void report(EventConsumer<?> consumer, Logs.Entry event, Throwable reason) {

@@ -102,7 +102,7 @@ final class ProcessLists {
             ListQuery.Request list, Fold<T> fold, Function<String, ? extends CompletableFuture<? extends T>> visit) {
         guard.guarded(() -> StepResults.supported(fold.type));
         var call = fanOut(list, fold, visit);
-        return StepResults.read(guard, call, call.getValue(), fold.type);
+        return StepResults.read(scope, call, call.getValue(), fold.type);
     }
 
     private <T> ProcessCall fanOut(
@@ -252,7 +252,7 @@ final class ProcessLists {
                     progress.setFirstRejection(
                             Calls.rejected(ProcessCall.newBuilder(), rejection).getRejection());
             if (fold == null) return;
-            var collected = StepResults.read(guard, call.build(), progress.getCollected(), fold.type);
+            var collected = StepResults.read(scope, call.build(), progress.getCollected(), fold.type);
             for (var result : results) collected = fold.combine.apply(collected, result.join());
             progress.setCollected(StepResults.encode(call.build(), collected, fold.type));
         }

@@ -156,6 +156,7 @@ final class ProcessSteps {
     }
 
     private void onTask(ProcessCall call, Request<?> step) {
+        StepResults.rehearse(scope, call, step.type);
         if (!Tasks.isPendingStep(call)) return;
         if (call.getOptional()) journal.update(call.toBuilder().clearOptional());
         guard.guarded(() -> {
@@ -273,7 +274,7 @@ final class ProcessSteps {
     }
 
     private <T> T read(ProcessCall call, Class<T> type) {
-        return StepResults.read(guard, call, call.getValue(), type);
+        return StepResults.read(scope, call, call.getValue(), type);
     }
 
     /** Records the outcome, or a task if the attempt may still run. Otherwise it ends the turn until the next attempt. */

@@ -7,6 +7,7 @@ import dev.parvi.entity.results.ResultValues;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.ProcessCall;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and reads the results of steps and fan-outs. */
@@ -23,24 +24,35 @@ final class StepResults {
 
     /** Returns a stored result, or holds the process if it does not fit the type. */
     @SuppressWarnings({"unchecked", "NullAway"})
-    static <T> T read(FunctionGuard guard, ProcessCall call, ByteString value, Class<T> type) {
+    static <T> T read(TurnRunner.Scope scope, ProcessCall call, ByteString value, Class<T> type) {
         try {
-            return (T) decode(value, type);
+            return (T) decode(value, type, adviceOn(scope, call));
         } catch (IllegalArgumentException unfit) {
-            throw guard.differ(
-                    "it cannot read the result of " + Calls.describe(call) + ", because " + unfit.getMessage());
+            throw scope.guard()
+                    .differ("it cannot read the result of " + Calls.describe(call) + ", because " + unfit.getMessage());
         }
     }
 
-    private static @Nullable Object decode(ByteString value, Class<?> type) {
+    /** A rehearsal ends at the current wait, and the function may join a completed task only afterwards. */
+    static void rehearse(TurnRunner.Scope scope, ProcessCall task, Class<?> type) {
+        if (scope.effects().isRehearsal() && task.hasValue() && isReadable(task, type))
+            decode(task.getValue(), type, adviceOn(scope, task));
+    }
+
+    private static Consumer<String> adviceOn(TurnRunner.Scope scope, ProcessCall call) {
+        return advice ->
+                scope.start().host().observer().onAdvice("the result of " + Calls.describe(call) + " " + advice);
+    }
+
+    private static @Nullable Object decode(ByteString value, Class<?> type, Consumer<String> onAdvice) {
         if (type == void.class || type == Void.class) return null;
         if (value.isEmpty()) throw new IllegalArgumentException("it has had no result");
-        return ResultValues.decode(Calls.parse(Value.getDefaultInstance(), value), type);
+        return ResultValues.decode(Calls.parse(Value.getDefaultInstance(), value), type, onAdvice);
     }
 
     static boolean isReadable(ProcessCall call, Class<?> type) {
         try {
-            if (call.hasValue()) decode(call.getValue(), type);
+            if (call.hasValue()) decode(call.getValue(), type, advice -> {});
             return true;
         } catch (IllegalArgumentException unfit) {
             return false;
@@ -54,7 +66,7 @@ final class StepResults {
             if (value.size() > RESULT_BYTES_MAX)
                 throw new IllegalArgumentException(
                         "its result has more than 256 KiB; return only what later calls need");
-            decode(value, type);
+            decode(value, type, advice -> {});
             return value;
         } catch (RuntimeException unfit) {
             throw Withheld.unstorable(Calls.describe(call), Objects.toString(unfit.getMessage(), unfit.toString()));

@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -145,14 +146,19 @@ public final class ResultValues {
 
     /** Throws {@link IllegalArgumentException} if the value does not fit the type. Its message does not contain the value, which may be private. */
     public static @Nullable Object decode(Value value, Type type) {
+        return decode(value, type, advice -> {});
+    }
+
+    /** Like {@link #decode(Value, Type)}. Passes on the end of a sentence about the value for each primitive component that it lacks. */
+    public static @Nullable Object decode(Value value, Type type, Consumer<String> onAdvice) {
         var raw = ResultTypes.raw(type);
         if (raw == Void.class || value.hasNullValue() && !(type instanceof Class<?> plain && plain.isPrimitive()))
             return null;
         try {
             if (value.hasStructValue())
-                return decodeRecord(value.getStructValue().getFieldsMap(), recordOf(value, raw));
+                return decodeRecord(value.getStructValue().getFieldsMap(), recordOf(value, raw), onAdvice);
             if (value.hasListValue())
-                return ResultTypes.isMessage(raw) ? decodeMessage(value, raw) : decodeCollection(value, type);
+                return ResultTypes.isMessage(raw) ? decodeMessage(value, raw) : decodeCollection(value, type, onAdvice);
             if (value.hasStringValue()) return decodeScalar(value, raw);
         } catch (ReflectiveOperationException | InvalidProtocolBufferException unfit) {
             throw unfit(raw);
@@ -189,14 +195,14 @@ public final class ResultValues {
         if (!fault.isEmpty()) throw new IllegalArgumentException(fault);
     }
 
-    private static Object decodeCollection(Value value, Type type) {
+    private static Object decodeCollection(Value value, Type type, Consumer<String> onAdvice) {
         var raw = ResultTypes.raw(type);
         if (!(type instanceof ParameterizedType generic)) throw unfit(raw);
         requireKind(value, raw, raw == Map.class ? "map" : "list", List.of());
         var types = generic.getActualTypeArguments();
         var parts = new ArrayList<@Nullable Object>();
         for (var part : value.getListValue().getValuesList())
-            parts.add(decode(part, types[parts.size() % types.length]));
+            parts.add(decode(part, types[parts.size() % types.length], onAdvice));
         if (raw == List.class) return parts;
         if (raw == Set.class) {
             var set = new LinkedHashSet<>(parts);
@@ -220,7 +226,8 @@ public final class ResultValues {
     }
 
     /** A new component is null, zero or false. If another one is gone at the same time, it may have been renamed, and that value would be wrong. */
-    private static Object decodeRecord(Map<String, Value> fields, Class<?> type) throws ReflectiveOperationException {
+    private static Object decodeRecord(Map<String, Value> fields, Class<?> type, Consumer<String> onAdvice)
+            throws ReflectiveOperationException {
         var parts = type.getRecordComponents();
         var found = Stream.of(parts)
                 .filter(part -> fields.containsKey(part.getName()))
@@ -232,7 +239,12 @@ public final class ResultValues {
                 throw new IllegalArgumentException("it has no " + type.getSimpleName() + "." + parts[n].getName());
             arguments[n] = stored == null
                     ? Array.get(Array.newInstance(parts[n].getType(), 1), 0)
-                    : decode(stored, parts[n].getGenericType());
+                    : decode(stored, parts[n].getGenericType(), onAdvice);
+            var argument = arguments[n];
+            if (stored == null && argument != null)
+                onAdvice.accept("was stored without " + type.getSimpleName() + "." + parts[n].getName()
+                        + ", so the code reads " + argument + "; declare it as "
+                        + argument.getClass().getSimpleName() + ", and handle null");
         }
         var constructor = type.getDeclaredConstructor(
                 Stream.of(parts).map(RecordComponent::getType).toArray(Class<?>[]::new));

@@ -23,6 +23,7 @@ import java.time.Period;
 import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Currency;
 import java.util.HexFormat;
@@ -46,6 +47,10 @@ class ResultValuesTest {
 
     private record Extended(
             long cents, String id, boolean isNew, @Nullable String note) {}
+
+    private record AllBefore(Map<String, List<Before>> all) {}
+
+    private record AllExtended(Map<String, List<Extended>> all) {}
 
     private record Shortened(String id) {}
 
@@ -108,6 +113,17 @@ class ResultValuesTest {
     void a_release_can_add_or_remove_components_and_widen_numbers() {
         assertThat(readAs(new Before(70, "c1"), Extended.class)).isEqualTo(new Extended(70, "c1", false, null));
         assertThat(readAs(new Before(70, "c1"), Shortened.class)).isEqualTo(new Shortened("c1"));
+    }
+
+    @Test
+    void a_new_primitive_is_reported_at_any_depth() {
+        var stored = ResultValues.encode(new AllBefore(Map.of("a", List.of(new Before(70, "c1")))));
+        var advice = new ArrayList<String>();
+        ResultValues.decode(stored, AllBefore.class, advice::add);
+        ResultValues.decode(stored, AllExtended.class, advice::add);
+        assertThat(advice)
+                .containsExactly(
+                        "was stored without Extended.isNew, so the code reads false; declare it as Boolean, and handle null");
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import dev.parvi.client.ParviClient;
 import dev.parvi.core.inspection.OpenWork;
+import dev.parvi.core.inspection.Verification.Finding;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
@@ -40,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -61,6 +63,8 @@ import picocli.CommandLine;
 final class ChangedWireIT {
     private static final Release IN_USE = new Release();
     private static final Bonuses BONUSES = new Bonuses();
+    private static final String INVENTED =
+            "the result of the step \"quote\" was stored without Counted.quantity, so the code reads 0; declare it as Integer, and handle null.";
 
     @TempDir
     static Path data;
@@ -91,6 +95,12 @@ final class ChangedWireIT {
             if (context.id().startsWith("saver")) reaction.accept(context);
         }
     }
+
+    private record Quote(long cents) {}
+
+    private record Counted(long cents, int quantity) {}
+
+    private record Boxed(long cents, Integer quantity) {}
 
     @BeforeAll
     static void start() {
@@ -461,17 +471,81 @@ final class ChangedWireIT {
         assertThat(steps).containsExactly("saver-new");
     }
 
-    private static List<String> rehearse(EventConsumer<?> next, String id) {
+    @Test
+    void a_rehearsal_names_each_process_that_would_get_an_invented_primitive() {
+        var next = new Release();
+        for (var id : List.of("quoted", "quoted-task", "quoted-boxed")) {
+            begin(id, quoting(Quote.class, new Quote(5)));
+            WireHttpClient.of(parvi, id)
+                    .get()
+                    .until(info -> info.getWaitsFor().contains("Approve"))
+                    .within(WAIT_MAX)
+                    .send();
+            await().atMost(WAIT_MAX)
+                    .until(() -> run(new ProcessesCommand(), "wire/" + id)
+                            .lines()
+                            .anyMatch(line -> line.endsWith("the step \"quote\"")));
+            next.functions.put(id, quoting(Counted.class, new Counted(5, 1)));
+        }
+        next.functions.put("quoted-boxed", quoting(Boxed.class, new Boxed(5, 1)));
 
+        assertThat(adviceFor(next, finding -> {}))
+                .containsEntry("In the process wire, " + INVENTED, Set.of("wire/quoted", "wire/quoted-task"))
+                .noneSatisfy((sentence, concerned) -> assertThat(concerned).contains("wire/quoted-boxed"));
+        next.functions.keySet().forEach(id -> run(new ProcessesCommand(), "wire/" + id, "--cancel"));
+        next.functions.keySet().forEach(ChangedWireIT::end);
+    }
+
+    @Test
+    void a_rehearsal_names_each_entity_whose_consumer_would_get_an_invented_primitive() {
+        BONUSES.reaction = context -> {
+            context.once("quote", Quote.class, () -> new Quote(5));
+            throw new IllegalStateException("the printer is down");
+        };
+        AccountHttpClient.of(parvi, "saver-quoted").deposit(one()).send();
+        await().atMost(WAIT_MAX)
+                .until(() -> run(new ConsumersCommand(), "bonuses").contains("printer"));
+
+        var next = new Bonuses();
+        next.reaction = context -> context.once("quote", Counted.class, () -> new Counted(5, 1));
+        assertThat(adviceFor(next, finding -> {}))
+                .containsEntry("In the consumer bonuses, " + INVENTED, Set.of("account/saver-quoted"));
+
+        BONUSES.reaction = next.reaction;
+        run(new ConsumersCommand(), "bonuses", "--retry", "all");
+        await().atMost(WAIT_MAX)
+                .until(() -> !run(new ConsumersCommand(), "bonuses").contains("saver"));
+    }
+
+    private static <T> Consumer<ProcessContext> quoting(Class<T> type, T quote) {
+        return process -> {
+            if (process.id().endsWith("task")) {
+                var task = process.startStep("quote", "item", type, Retry.forever(), key -> quote);
+                Release.awaitApproval(process);
+                task.join();
+            } else {
+                process.step("quote", type, key -> quote);
+                Release.awaitApproval(process);
+            }
+        };
+    }
+
+    private static List<String> rehearse(EventConsumer<?> next, String id) {
         var findings = new ArrayList<String>();
+        adviceFor(next, finding -> {
+            if (finding.entity().endsWith(id)) findings.add(finding.what());
+        });
+        return findings;
+    }
+
+    private static Map<String, Set<String>> adviceFor(EventConsumer<?> next, Consumer<Finding> onFinding) {
         try (var store = EventStore.open(ConfigFactory.parseMap(Map.of("parvi.persistence.store", store()))
                 .withFallback(ConfigFactory.load()))) {
-            new OpenWork(store, List.<Entity<?, ?>>of(new Account(), new WireEntity()), same -> same, finding -> {
-                        if (finding.entity().endsWith(id)) findings.add(finding.what());
-                    })
-                    .replay(next);
+            var work = new OpenWork(
+                    store, List.<Entity<?, ?>>of(new Account(), new WireEntity()), same -> same, onFinding);
+            work.replay(next);
+            return work.advice();
         }
-        return findings;
     }
 
     private static void begin(String id, Consumer<ProcessContext> function) {

@@ -380,7 +380,8 @@ final class MemoryWorkers implements TurnHost, WorkerHost.Observer {
     @Override
     public void onAdvice(String sentence) {
         if (advice.add(sentence))
-            System.getLogger("dev.parvi.testkit").log(System.Logger.Level.WARNING, "In a process, " + sentence);
+            System.getLogger("dev.parvi.testkit")
+                    .log(System.Logger.Level.WARNING, "In a process or consumer, " + sentence);
     }
 
     /** Code that is not repeatable fails at its next replay. */

@@ -149,7 +149,10 @@ public final class VerifyCommand extends TransferCommand {
         var code = loaded.get(0);
         var open = new OpenWork(store, code.entities(), code::created, finding -> print(finding, progress));
         consumers(fitting).forEach(open::replay);
-        open.advice().forEach(sentence -> err().println("Warning: " + sentence));
+        open.advice().forEach((sentence, concerned) -> {
+            err().println("Warning: " + sentence);
+            concerned.forEach(entity -> err().println("    " + entity));
+        });
         return report(totals, "problem", rehearsal.outdatedSnapshots(), progress);
     }
 
