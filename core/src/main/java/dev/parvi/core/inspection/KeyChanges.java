@@ -1,23 +1,31 @@
 package dev.parvi.core.inspection;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.parvi.core.copy.StoreRetries;
 import dev.parvi.core.delivery.EventKeys;
 import dev.parvi.core.inspection.LostCommands.Missing;
 import dev.parvi.core.inspection.LostCommands.Status;
 import dev.parvi.core.logs.Logs;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.process.StoredCalls;
+import dev.parvi.entity.Entity;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.OutcomeRecords;
 import dev.parvi.entity.OwnEvents;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.schema.ProcessService;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * outside have been repeated.
  *
  * <p>The key of a step follows from the name of its event or process, and that name follows from the name of its cause. So this class goes up the
- * causes until it reaches one that the current store has, or a command from outside. Thread-safe.
+ * causes until it reaches one that the current store has, or a command from outside. {@link RunCounters} adds what depends on the
+ * order of a process's runs. Thread-safe.
  */
 public final class KeyChanges {
     private final EventStore old;
@@ -33,6 +42,9 @@ public final class KeyChanges {
     private final Map<Named, Missing> commands = new HashMap<>();
     private final boolean hasRenamedCommand;
     private final Map<Named, Change> known = new HashMap<>();
+    private final Map<String, List<Missing>> commandsByEntity;
+    private final Map<String, ServiceDescriptor> services = new HashMap<>();
+    private final Map<String, Function<String, Change>> counters = new HashMap<>();
 
     /** Whether a key or name differs in the current store. */
     public enum Change {
@@ -43,6 +55,11 @@ public final class KeyChanges {
 
         static Change certainIf(boolean differs) {
             return differs ? CERTAIN : NONE;
+        }
+
+        /** Returns the more certain of the two changes. */
+        Change or(Change other) {
+            return compareTo(other) < 0 ? other : this;
         }
     }
 
@@ -62,16 +79,27 @@ public final class KeyChanges {
      *
      * @param cause null if the name does not depend on a cause
      * @param change the answer; with a cause, the most that a change of the cause can mean
+     * @param least the answer if the cause does not change
      */
-    private record Link(Origin.@Nullable Event cause, Change change) {
+    private record Link(Origin.@Nullable Event cause, Change change, Change least) {
+        Link(Origin.@Nullable Event cause, Change change) {
+            this(cause, change, Change.NONE);
+        }
+
+        Change after(Change ofCause) {
+            return least.or(change.compareTo(ofCause) < 0 ? change : ofCause);
+        }
+
         static Link settled(Change change) {
             return new Link(null, change);
         }
     }
 
-    KeyChanges(LostCommands.Pair stores, List<Missing> lost) {
+    KeyChanges(LostCommands.Pair stores, List<Missing> lost, List<Entity<?, ?>> code) {
         this.old = stores.old();
         this.current = stores.current();
+        this.commandsByEntity = lost.stream().collect(Collectors.groupingBy(Missing::entity));
+        code.forEach(entity -> services.put(entity.type().name(), entity.type().service()));
         for (var command : lost) command.events().forEach(event -> commands.put(Named.of(event), command));
         this.hasRenamedCommand = lost.stream()
                 .filter(command -> command.isFromOutside() && command.status() == Status.REPEATED)
@@ -112,22 +140,69 @@ public final class KeyChanges {
         return of(Named.process(process));
     }
 
+    /** Returns the change that other runs cause for the step or command of a process that has had this key. */
+    synchronized Change ofRuns(String process, String key) {
+        return counters.computeIfAbsent(process, this::countersOf).apply(key);
+    }
+
+    /** A process that has yet to start again will be started by this release. */
+    private Function<String, Change> countersOf(String process) {
+        var history = new ArrayList<Logs.Entry>();
+        StoredHistory.of(old, process)
+                .read(
+                        1,
+                        (stored, event) -> history.add(new Logs.Entry(process, stored.revision(), event)),
+                        damaged -> {});
+        var firstLost = commandsOf(process).stream()
+                .mapToLong(command -> command.events().get(0).revision())
+                .min()
+                .orElseGet(() -> new ForkSearch(StoredHistory.of(old, process), StoredHistory.of(current, process))
+                                .find()
+                                .revision()
+                        + 1);
+        var countsInputs = LostSteps.at(current, process, 1)
+                .map(start -> StoredCalls.eventIn(start).getStarted().getCountsInputs())
+                .orElse(true);
+        return RunCounters.predict(history, firstLost, countsInputs);
+    }
+
+    /**
+     * Returns the stored revision of the first lost signal whose sender gets another key, or {@link Long#MAX_VALUE}. The sender may put its key
+     * into the signal, and the function into the input of a step.
+     */
+    long firstChangedSignal(String process) {
+        return commandsOf(process).stream()
+                .filter(command -> !command.last().getMethod().startsWith("."))
+                .filter(command -> ProcessService.isSignal(command.last().getMethod()))
+                .filter(signal -> signal.origin()
+                        .event()
+                        .filter(cause -> of(named(cause)) != Change.NONE)
+                        .isPresent())
+                .mapToLong(signal -> signal.events().get(0).revision())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private List<Missing> commandsOf(String entity) {
+        return commandsByEntity.getOrDefault(entity, List.of());
+    }
+
     /** A chain of causes can be too long for recursion. */
     private synchronized Change of(Named first) {
-        var chain = new ArrayDeque<Map.Entry<Named, Change>>();
+        var chain = new ArrayDeque<Map.Entry<Named, Link>>();
         var next = first;
         // Each name is entered before its cause is read, so that damaged data with a cycle ends too.
         while (known.putIfAbsent(next, Change.POSSIBLE) == null) {
             var link = next.revision == 0 ? linkOfProcess(next.entity) : linkOfEvent(next);
             if (link.cause == null) known.put(next, link.change);
             else {
-                chain.push(Map.entry(next, link.change));
+                chain.push(Map.entry(next, link));
                 next = named(link.cause);
             }
         }
         var change = known.getOrDefault(next, Change.POSSIBLE);
         for (var each : chain) {
-            if (each.getValue().compareTo(change) < 0) change = each.getValue();
+            change = each.getValue().after(change);
             known.put(each.getKey(), change);
         }
         return change;
@@ -193,9 +268,13 @@ public final class KeyChanges {
 
     private Link linkOfSent(Missing command, Origin.Event cause) {
         var outcome = command.last().getOutcome();
-        if (!OutcomeRecords.isNamedByKey(command.events().get(0).event(), outcome))
-            return new Link(cause, Change.CERTAIN);
         var key = outcome.getIdempotencyKey();
+        if (!OutcomeRecords.isNamedByKey(command.events().get(0).event(), outcome)) {
+            var isOfProcess = ProcessWorker.isNameOf(
+                            cause.consumer(), EntityName.parse(cause.entity()).type())
+                    && named(cause).revision == 0;
+            return new Link(cause, Change.CERTAIN, isOfProcess ? ofRuns(cause.entity(), key) : Change.NONE);
+        }
         var isRecurring = key.startsWith(cause.consumer() + "/0@");
         if (isRecurring) return Link.settled(Change.NONE);
         // A forced process names its commands in this way. The repetition of an event has another revision.
@@ -214,7 +293,11 @@ public final class KeyChanges {
         if (again.isPresent() || name.isEmpty())
             return Link.settled(Change.certainIf(!again.equals(Optional.of(name))));
         var run = commands.get(Named.of(start));
-        if (run == null) return Link.settled(Change.POSSIBLE);
+        if (run == null
+                || StartRace.mayRename(
+                        run,
+                        commandsOf(process),
+                        services.get(EntityName.parse(process).type()))) return Link.settled(Change.POSSIBLE);
         // The code of the sender chooses the id, principal and request, of which the name is a digest.
         return run.origin()
                 .event()

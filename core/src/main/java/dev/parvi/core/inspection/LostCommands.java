@@ -59,7 +59,7 @@ public final class LostCommands {
     public enum Status {
         /** Nothing: the command was not repeated. */
         LOST,
-        /** The same request with the same key or cause, or another deletion. */
+        /** The same request with the same key, a command with the same cause, or another deletion. */
         REPEATED,
         /** Unknown, because events of the current store are purged or damaged. */
         UNKNOWN
@@ -71,8 +71,14 @@ public final class LostCommands {
      * @param events its events; the last one has the outcome
      * @param repetitions maps the shown revision of each repeated event to the stored revision of its repetition in the current store
      * @param origin the sender
+     * @param hasOtherRequest whether its repetition has another request
      */
-    public record Missing(List<Logs.Entry> events, Origin origin, Status status, Map<Long, Long> repetitions) {
+    public record Missing(
+            List<Logs.Entry> events,
+            Origin origin,
+            Status status,
+            Map<Long, Long> repetitions,
+            boolean hasOtherRequest) {
         public String entity() {
             return events.get(0).log();
         }

@@ -10,6 +10,7 @@ import dev.parvi.core.logs.DataKind;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.process.StoredCalls;
 import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.Entity;
 import dev.parvi.entity.Origin;
 import dev.parvi.entity.util.ShownRevision;
 import dev.parvi.persistence.DamagedRecord;
@@ -45,10 +46,10 @@ public final class LostSteps {
     private final EventStore current;
     private final KeyChanges changes;
 
-    public LostSteps(LostCommands.Pair stores, List<LostCommands.Missing> commands) {
+    public LostSteps(LostCommands.Pair stores, List<LostCommands.Missing> commands, List<Entity<?, ?>> code) {
         this.old = stores.old();
         this.current = stores.current();
-        this.changes = new KeyChanges(stores, commands);
+        this.changes = new KeyChanges(stores, commands, code);
     }
 
     /**
@@ -101,7 +102,8 @@ public final class LostSteps {
         byProcess.forEach((process, events) -> {
             var name = nameIn(old, process).orElse(ByteString.EMPTY);
             var done = endedInJournal(process);
-            var keyChange = changes.ofProcess(process);
+            var ofName = changes.ofProcess(process);
+            var changedSignal = changes.firstChangedSignal(process);
             // A process that has erased its events since the fork may have repeated the step before.
             var first = events.get(0).revision();
             var missing = at(current, process, first).isEmpty() && StoreRetries.get(() -> current.head(process)) > first
@@ -111,6 +113,12 @@ public final class LostSteps {
             for (var event : events)
                 for (var call : stepsIn(event)) {
                     var key = StoredCalls.keyOf(process, name, call);
+                    var keyChange = changes.ofRuns(process, key);
+                    // Without an input, the step of another run may have taken the key.
+                    if (!call.getDigest().isEmpty()) {
+                        if (done.contains(key)) keyChange = Change.NONE;
+                        else if (event.revision() > changedSignal) keyChange = keyChange.or(Change.POSSIBLE);
+                    }
                     if (call.hasTask() && call.getTask().getBegun() == 0) byKey.remove(key);
                     else
                         byKey.put(
@@ -121,7 +129,7 @@ public final class LostSteps {
                                         key,
                                         StoredCalls.resultOf(call).orElse(null),
                                         done.contains(key) ? Status.REPEATED : missing,
-                                        keyChange));
+                                        ofName.or(keyChange)));
                 }
             steps.addAll(byKey.values());
         });

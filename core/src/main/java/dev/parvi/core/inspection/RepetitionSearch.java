@@ -23,6 +23,7 @@ import dev.parvi.process.journal.ProcessEvents;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.ProcessEvent;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,10 +100,25 @@ final class RepetitionSearch {
                     events,
                     originOf(events),
                     isRepeated ? Status.REPEATED : withoutEvents(events),
-                    Map.copyOf(repetitions));
+                    Map.copyOf(repetitions),
+                    byKey.isEmpty()
+                            && !repetitions.isEmpty()
+                            && hasOtherRequest(last, Collections.max(repetitions.values())));
         } catch (DamagedRecord damaged) {
-            return new Missing(events, originOf(events), Status.UNKNOWN, Map.of());
+            return new Missing(events, originOf(events), Status.UNKNOWN, Map.of(), false);
         }
+    }
+
+    /** The names of events do not depend on the request of a consumer. Its digest is in the last event of the command, unless it was erased. */
+    private boolean hasOtherRequest(Logs.Entry lost, long repetition) {
+        var digest = lost.event().getOutcome().getRequestDigest();
+        if (digest.isEmpty()) return false;
+        for (var stored = current.at(repetition); stored != null; stored = current.at(stored.revision() + 1)) {
+            var event = StoredEvents.require(stored);
+            var again = event.getOutcome().getRequestDigest();
+            if (event.hasOutcome()) return !again.isEmpty() && !again.equals(digest);
+        }
+        return false;
     }
 
     /** A process writes its journal without keys. Each such write follows from the event before it. */

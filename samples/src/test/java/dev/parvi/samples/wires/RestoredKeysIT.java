@@ -16,6 +16,8 @@ import dev.parvi.testkit.TestNode;
 import dev.parvi.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +38,7 @@ final class RestoredKeysIT {
     private static final String POSSIBLE = "MAY HAVE another key";
 
     /** The steps that follow from the two commands of each user. */
-    private static final int STEPS = 9;
+    private static final int STEPS = 10;
 
     /** The latest key of each step, by the id of its entity. */
     private final Map<String, String> keys = new ConcurrentHashMap<>();
@@ -56,6 +58,7 @@ final class RestoredKeysIT {
                 context.await(accounts.withKey("of/" + context.key()).deposit(id + "-chosen", ONE));
                 AccountClient.of(context.at(context.time())).deposit(id + "-scheduled", ONE);
                 context.await(WireClient.of(context).as(context.principal()).start(id + "-started", WIRE));
+                context.await(WireClient.of(context).approve(id + "-signalled", Approval.getDefaultInstance()));
             } else if (id.contains("-")) {
                 context.once("charge", String.class, () -> charge(id, context.key()));
                 if (id.endsWith("-sent")) context.await(accounts.deposit(id + "-on", ONE));
@@ -68,8 +71,13 @@ final class RestoredKeysIT {
         @Override
         protected WireResult run(WireRequest request, ProcessContext process) {
             var id = process.id();
-            process.step("charge", String.class, key -> charge(id, key));
-            AccountClient.blocking(process).deposit(id + "-paid", ONE);
+            if (id.endsWith("-signalled")) {
+                var approval = awaitApprove(process, Duration.ofDays(1)).orElseThrow();
+                process.step("charge", approval, String.class, key -> charge(id, key));
+            } else {
+                process.step("charge", String.class, key -> charge(id, key));
+                AccountClient.blocking(process).deposit(id + "-paid", ONE);
+            }
             count(process);
             return WireResult.getDefaultInstance();
         }
@@ -80,10 +88,12 @@ final class RestoredKeysIT {
         var stores = new Stores(folder, List.of(new Charges(), new Charging()));
         try (var old = stores.start("old", HEADER)) {
             send(old, "account/kept/deposit", "ann");
+            send(old, "wire/ann-signalled/run", "ann");
+            send(old, "wire/bob-signalled/run", "bob");
             stores.backUp();
             sendFor(old, "ann", "ann");
             sendFor(old, "bob", "bob");
-            awaitSteps(old);
+            awaitSteps(old, 2 * STEPS);
         }
         var first = Map.copyOf(keys);
         stores.restore();
@@ -96,18 +106,19 @@ final class RestoredKeysIT {
         var predicted = stores.lost();
         assertThat(keys).isEqualTo(first);
         try (var resumed = stores.start("new", HEADER)) {
-            awaitSteps(resumed);
+            awaitSteps(resumed, 2 * STEPS);
         }
         var afterwards = stores.lost();
 
         assertThat(marked(predicted, CERTAIN, first))
                 .containsExactlyInAnyOrder("bob-sent", "bob-sent-on", "bob-scheduled", "bob-run", "bob-run-paid");
         assertThat(marked(predicted, POSSIBLE, first))
-                .containsExactlyInAnyOrder("bob-fixed", "bob-chosen", "bob-started", "bob-started-paid");
-        assertThat(predicted).contains("may act twice: 5.", "may have another key: 4.");
+                .containsExactlyInAnyOrder(
+                        "bob-fixed", "bob-chosen", "bob-started", "bob-started-paid", "bob-signalled");
+        assertThat(predicted).contains("may act twice: 5.", "may have another key: 5.");
         assertThat(first.keySet())
                 .filteredOn(id -> !Objects.equals(keys.get(id), first.get(id)))
-                .hasSize(STEPS - 1)
+                .hasSize(STEPS - 2)
                 .containsAll(marked(predicted, CERTAIN, first))
                 .containsAll(marked(afterwards, CERTAIN, first))
                 .allMatch(id -> id.startsWith("bob-") && !id.equals("bob-fixed"));
@@ -117,6 +128,68 @@ final class RestoredKeysIT {
                 .singleElement()
                 .asString()
                 .contains("account/bob-chosen");
+    }
+
+    /** Charges a fee that is due at once, and a purchase for the approval. Each has its own run. */
+    private final class Billing extends WireProcess {
+        @Override
+        protected WireResult run(WireRequest request, ProcessContext process) {
+            var isFeePaid = request.getTo().equals("paid");
+            var due = isFeePaid ? process.now().plus(Duration.ofDays(30)) : Instant.EPOCH;
+            var isFee = !process.first(ON_APPROVE, process.until(due)).is(ON_APPROVE);
+            var item = isFee ? "fee" : "purchase";
+            process.step("charge", item, String.class, key -> charge(item + "-unique", key));
+            process.step("mail", "same", String.class, key -> charge(item + "-repeated", key));
+            var deposit =
+                    DepositRequest.newBuilder().setAmount(isFee ? 100 : 30).build();
+            AccountClient.blocking(process).deposit(item, deposit);
+            AccountClient.blocking(process).deposit("shared", deposit);
+            AccountClient.of(process).withKey(item).deposit("chosen", deposit).join();
+            return process.continueWith(
+                    isFee ? request.toBuilder().setTo("paid").build() : request);
+        }
+    }
+
+    private final class Receipts extends AccountConsumer {
+        @Override
+        protected void deposited(Deposited event, EventContext context) {
+            if (context.id().equals("steps") || context.id().equals("kept")) return;
+            context.once("mail", String.class, () -> charge(context.id() + "-" + event.getAmount(), context.key()));
+            count(context);
+        }
+    }
+
+    @Test
+    void steps_whose_keys_depend_on_the_order_of_runs_are_marked() throws IOException {
+        var stores = new Stores(folder, List.of(new Billing(), new Receipts()));
+        try (var old = stores.start("old", HEADER)) {
+            send(old, "account/kept/deposit", "ann");
+            stores.backUp();
+            send(old, "wire/w/run", "ann");
+            awaitSteps(old, 3);
+            send(old, "wire/w/approve", "ann");
+            awaitSteps(old, 6);
+        }
+        var first = Map.copyOf(keys);
+        stores.restore();
+        try (var paused = stores.start("new", HEADER, Stores.PAUSED)) {
+            send(paused, "wire/w/run", "ann");
+            send(paused, "wire/w/approve", "ann");
+        }
+        var predicted = stores.lost();
+        try (var resumed = stores.start("new", HEADER)) {
+            awaitSteps(resumed, 6);
+        }
+
+        assertThat(first.keySet())
+                .filteredOn(id -> !Objects.equals(keys.get(id), first.get(id)))
+                .containsExactlyInAnyOrder("fee-repeated", "purchase-repeated", "shared-100", "shared-30")
+                .containsExactlyInAnyOrderElementsOf(marked(predicted, POSSIBLE, first));
+        assertThat(predicted).doesNotContain(CERTAIN);
+        assertThat(stores.lost())
+                .contains(
+                        "account/shared from wire-process; its repetition has ANOTHER REQUEST", "another request: 2.");
+        assertThat(stores.lost("--json")).contains("\"otherRequest\":true");
     }
 
     private String charge(String id, String key) {
@@ -144,9 +217,13 @@ final class RestoredKeysIT {
         var answer = TestNode.send(
                 "POST",
                 cluster.url() + "/" + path,
-                path.startsWith("wire") ? "{\"from\":\"a\",\"to\":\"b\",\"amount\":1}" : "{\"amount\":1}",
+                switch (path.substring(path.lastIndexOf('/'))) {
+                    case "/run" -> "{\"from\":\"a\",\"to\":\"b\",\"amount\":1}";
+                    case "/deposit" -> "{\"amount\":1}";
+                    default -> "{}";
+                },
                 "Idempotency-Key",
-                "k",
+                path,
                 "Prefer",
                 "respond-async",
                 "User",
@@ -154,10 +231,10 @@ final class RestoredKeysIT {
         assertThat(answer.statusCode()).as(answer.body()).isIn(200, 202);
     }
 
-    private static void awaitSteps(TestCluster cluster) {
+    private static void awaitSteps(TestCluster cluster, int count) {
         await().atMost(WAIT_MAX)
                 .until(() -> TestNode.send("GET", cluster.url() + "/account/steps", "")
                         .body()
-                        .contains("\"" + 2 * STEPS + "\""));
+                        .contains("\"" + count + "\""));
     }
 }

@@ -105,7 +105,7 @@ public final class LostCommand implements Callable<Integer> {
             var stores = new LostCommands.Pair(old, current);
             var list = new LostList(report);
             var summary = new LostCommands(stores, prefix, progress, list).run();
-            list.print(stores, prefix);
+            list.print(stores, prefix, code.entities());
             progress.end();
             conclude(summary, report);
             return (report.isAllKept() ? StartFailure.Exit.OK : StartFailure.Exit.DAMAGE).code();

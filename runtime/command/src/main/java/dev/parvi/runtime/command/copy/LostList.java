@@ -5,6 +5,7 @@ import dev.parvi.core.inspection.LostCommands.Missing;
 import dev.parvi.core.inspection.LostSteps;
 import dev.parvi.core.inspection.LostSteps.Step;
 import dev.parvi.core.inspection.OtherEnd;
+import dev.parvi.entity.Entity;
 import dev.parvi.entity.Origin;
 import dev.parvi.persistence.EventStore;
 import java.util.ArrayDeque;
@@ -59,8 +60,8 @@ final class LostList implements LostCommands.Listener {
     }
 
     /** Adds the steps, and prints all. Call it after the comparison. */
-    void print(LostCommands.Pair stores, String prefix) {
-        var search = new LostSteps(stores, commands);
+    void print(LostCommands.Pair stores, String prefix, List<Entity<?, ?>> code) {
+        var search = new LostSteps(stores, commands, code);
         var causes = new LinkedHashMap<Event, Origin.Event>();
         commands.sort(Comparator.comparingLong((Missing each) -> each.last().getTimeMillis()));
         for (var command : inOrderOfEntities())

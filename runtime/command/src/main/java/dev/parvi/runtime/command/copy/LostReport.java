@@ -51,6 +51,7 @@ final class LostReport {
     private long uncertainKeys;
     private long lostSteps;
     private long otherEnds;
+    private long otherRequests;
     private boolean hasPrinted;
 
     LostReport(PrintWriter out, boolean isJson, List<Entity<?, ?>> known, ProgressLine progress) {
@@ -63,6 +64,8 @@ final class LostReport {
     /** @param depth 0 for a command from outside, and one more for each consequence */
     void print(Missing command, int depth) {
         if (command.isFromOutside()) count(command.status());
+        if (command.hasOtherRequest()) countOtherRequest();
+        var mark = command.hasOtherRequest() ? "; its repetition has ANOTHER REQUEST" : "";
         var type = typeOf(command);
         var repetition = command.isFromOutside() ? Repetition.of(command, type) : null;
         var reply = type == null ? null : reply(command, type);
@@ -72,9 +75,9 @@ final class LostReport {
                     depth,
                     command.status(),
                     command.last().getMethod() + " for " + command.entity() + " from "
-                            + command.origin().event().orElseThrow().consumer()));
+                            + command.origin().event().orElseThrow().consumer() + mark));
         else {
-            print(asText(command, repetition, reply));
+            print(asText(command, repetition, reply) + mark);
             if (command.status() != Status.REPEATED && !repetition.advice().isEmpty())
                 print(INDENT + repetition.advice());
         }
@@ -184,11 +187,15 @@ final class LostReport {
             warnings.add(
                     "Steps whose repetition has another key, so that other systems may act twice: " + otherKeys + ".");
         if (uncertainKeys > 0)
-            warnings.add("Steps whose repetition may have another key: " + uncertainKeys
-                    + ". Check the keys, ids and requests that your code chooses for the commands above them.");
+            warnings.add(
+                    "Steps whose repetition may have another key: " + uncertainKeys
+                            + ". Check the keys, ids and requests that your code chooses for the commands above them, and whether their processes use continueWith.");
         if (lostSteps > 0)
             warnings.add("Steps that have not run again with their keys: " + lostSteps
                     + ". If they are still listed when the consumers have caught up, undo them in the other system.");
+        if (otherRequests > 0)
+            warnings.add("Commands that were repeated with another request: " + otherRequests
+                    + ". Compare their entities with what other systems have got the first time.");
         if (otherEnds > 0)
             warnings.add("Processes that have now ended differently: " + otherEnds
                     + ". Their callers know the first end: see parvi processes ENTITY for what each has done since.");
@@ -203,6 +210,10 @@ final class LostReport {
 
     private synchronized void count(Status status) {
         counts.merge(status, 1L, Long::sum);
+    }
+
+    private synchronized void countOtherRequest() {
+        otherRequests++;
     }
 
     private long countOf(Status status) {
@@ -276,6 +287,7 @@ final class LostReport {
             if (origin.hasFinalOutcomes()) fields.writeStringField("origin", origin.name());
             if (reply != null) reply.writeTo(fields, "reply");
             fields.writeNumberField("depth", depth);
+            if (command.hasOtherRequest()) fields.writeBooleanField("otherRequest", true);
             if (repetition == null) return;
             var request = repetition.request();
             if (request != null) request.writeTo(fields, "request");
