@@ -1,33 +1,34 @@
 package dev.parvi.samples.billing;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.parvi.entity.RetryAfter;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
 
-/** The payment provider. It executes a request once for each key. */
+/** The payment provider. It executes the first request with each key, and answers later ones with that outcome, even if their card or price differs. */
 interface Provider {
-    String post(String key, Object... path) throws IOException, InterruptedException;
-
     static Provider at(URI url) {
-        var http = HttpClient.newHttpClient();
-        return (key, path) -> {
-            var target = new StringBuilder(url.toString());
-            for (var part : path) target.append('/').append(URLEncoder.encode(part.toString(), UTF_8));
-            var request = HttpRequest.newBuilder(URI.create(target.toString())).header("Idempotency-Key", key);
-            request.POST(HttpRequest.BodyPublishers.noBody());
-            var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            if (response.statusCode() == 200) return response.body();
-            if (response.statusCode() == 402) return "declined";
-            if (response.statusCode() != 429) throw new IOException("the provider answers " + response.statusCode());
-            var seconds = response.headers().firstValueAsLong("Retry-After").orElse(1);
-            throw new RetryAfter(Duration.ofSeconds(seconds));
-        };
+        return new HttpProvider(url);
+    }
+
+    /** Sends a request, and returns the text of its answer. */
+    String post(String key, String operation, Object... arguments) throws IOException, InterruptedException;
+
+    default Payment charge(String key, Card card, Bill bill) throws IOException, InterruptedException {
+        var answer = post(key, "charge", card.getToken(), bill.getCents(), bill.getPlan());
+        return Payment.parse(answer, bill.getCents(), bill.getPlan());
+    }
+
+    /** Returns what has become of a pending payment. */
+    default Payment ask(String key, Payment pending) throws IOException, InterruptedException {
+        return Payment.parse(post(key, "ask", pending.id()), pending.cents(), pending.plan());
+    }
+
+    /** Refunds the charge if there is one, and refuses its key from now on. */
+    default void revoke(String key, String chargeKey) throws IOException, InterruptedException {
+        post(key, "revoke", chargeKey);
+    }
+
+    /** Asks the customer for another card. */
+    default void mail(String key, String customer) throws IOException, InterruptedException {
+        post(key, "mail", customer);
     }
 }

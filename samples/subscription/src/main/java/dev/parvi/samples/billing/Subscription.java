@@ -6,19 +6,19 @@ import static dev.parvi.samples.billing.Standing.Stage.PAUSED;
 import static dev.parvi.samples.billing.Standing.Stage.STOPPED;
 import static dev.parvi.samples.billing.Standing.Stage.UNPAID;
 
-import com.google.protobuf.Timestamp;
 import dev.parvi.entity.Limit;
-import dev.parvi.entity.Retry;
 import dev.parvi.entity.Settings;
+import dev.parvi.process.First;
 import dev.parvi.process.ProcessContext;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.YearMonth;
-import java.time.ZoneOffset;
 
-/** Each run takes one signal or makes one charge. */
+/**
+ * The stages of a subscription. Each run waits for one signal or for the next charge, and continues with the changed contract. So the journal stays
+ * short for years, and a cancellation undoes only the charge that is under way.
+ */
 public final class Subscription extends SubscriptionProcess {
-    static final Limit PROVIDER = Limit.named("provider").atOnce(5).perSecond(20);
+    private static final Limit PROVIDER = Limit.named("provider").atOnce(5).perSecond(20);
+    private static final int DECLINES_MAX = 4;
 
     private final Provider provider;
 
@@ -32,64 +32,72 @@ public final class Subscription extends SubscriptionProcess {
 
     @Override
     protected Standing run(Contract contract, ProcessContext process) {
-        var due = Instant.ofEpochSecond(contract.getDue().getSeconds());
-        var attempt = due.plus(Duration.ofDays(3L * contract.getDeclines()));
-        var stage = contract.getPaused() ? PAUSED : contract.getDeclines() > 0 ? DUNNING : ACTIVE;
-        show(stage, Standing.newBuilder().setNextCharge(at(attempt)), process);
-
-        process.onFailure(() -> show(STOPPED, Standing.newBuilder(), process));
-        var time = process.until(stage == PAUSED ? Instant.MAX : attempt);
-        var first = process.first(ON_UPGRADE, ON_REPLACE_CARD, ON_PAUSE, ON_RESUME, ON_STOP, time);
-        var next = contract.toBuilder();
-        if (first.is(ON_STOP)) return show(STOPPED, Standing.newBuilder(), process);
-        if (first.is(ON_PAUSE) || first.is(ON_RESUME)) next.setPaused(first.is(ON_PAUSE));
-        var skipsPeriods = stage == PAUSED && contract.getDeclines() == 0 && due.isBefore(process.now());
-        if (first.is(ON_RESUME) && skipsPeriods) next.setDue(at(process.now()));
-        if (first.value() instanceof Choice choice) next.setPlan(choice.getPlan());
-        if (first.value() instanceof Card card) next.setCard(card);
-        if (first.is(time) && contract.getDeclines() >= 4) return show(UNPAID, Standing.newBuilder(), process);
-        var isUrgent = first.is(ON_REPLACE_CARD) && stage == DUNNING;
-        if (!first.is(time) && !isUrgent) return process.continueWith(next.build());
-
-        var isPaid = charge(next.build(), due, isUrgent ? PROVIDER.urgent() : PROVIDER, process);
-        if (isPaid) next.clearDeclines().setDue(at(due.plus(Duration.ofDays(30))));
-        else next.setDeclines(contract.getDeclines() + 1);
-        return process.continueWith(next.build());
+        process.onFailure(() -> show(STOPPED, process));
+        if (contract.getDeclines() >= DECLINES_MAX) return show(UNPAID, process);
+        if (contract.getPaused()) return paused(contract, process);
+        if (contract.getDeclines() > 0) return dunning(contract, process);
+        return active(contract, process);
     }
 
-    private boolean charge(Contract contract, Instant due, Limit limit, ProcessContext process) {
-        var plan = contract.getPlan();
-        var card = contract.getCard().getToken();
-        var cents = process.isAfter("tax") ? plan.getCents() * 120 / 100 : plan.getCents();
-        var retry = Retry.forever().limitedBy(limit);
-        ProcessContext.Step<String> charge = key -> provider.post(key, "charge", card, cents);
-        ProcessContext.Undo<String> revoke = step -> provider.post(step.undoKey(), "revoke", step.key());
-        var answer = process.step("charge", due, String.class, retry, charge, revoke);
-        // A webhook only shortens the wait, so it may be lost, late or repeated.
-        for (var pass = 1; answer.startsWith("pending-"); pass++) {
-            var pending = answer;
-            awaitSettle(process, Duration.ofHours(1));
-            answer = process.step("ask", pass, String.class, retry, key -> provider.post(key, "ask", pending));
-        }
-        if (!answer.equals("paid")) {
-            process.step("mail", key -> provider.post(key, "mail", process.id()));
-            return false;
-        }
-        var month = YearMonth.from(due.atZone(ZoneOffset.UTC)).toString();
-        var bill = Bill.newBuilder().setMonth(month).setPlan(plan.getName());
-        var invoices = InvoiceClient.blocking(process);
-        invoices.issue(process.id() + "@" + due, bill.setCents(cents).build());
-        process.onFailure(
-                () -> invoices.issue(process.id() + "@" + due, bill.setCents(0).build()));
-        return true;
+    /** Charges the card when the next period begins. */
+    private Standing active(Contract contract, ProcessContext process) {
+        showNextCharge(ACTIVE, contract, process);
+        var first = awaitSignalOr(Contracts.nextCharge(contract), process);
+        if (first.value() instanceof Instant) return charge(contract, PROVIDER, process);
+        return onSignal(first, contract, process);
     }
 
-    private static Standing show(Standing.Stage stage, Standing.Builder standing, ProcessContext process) {
-        process.status(standing.setStage(stage).build());
-        return standing.build();
+    /** Tries a declined card again after some days. A new card is charged at once and before all renewals, because its customer is waiting. */
+    private Standing dunning(Contract contract, ProcessContext process) {
+        showNextCharge(DUNNING, contract, process);
+        var first = awaitSignalOr(Contracts.nextCharge(contract), process);
+        if (first.value() instanceof Instant) return charge(contract, PROVIDER, process);
+        if (first.value() instanceof Card card)
+            return charge(Contracts.withCard(contract, card), PROVIDER.urgent(), process);
+        return onSignal(first, contract, process);
     }
 
-    private static Timestamp at(Instant time) {
-        return Timestamp.newBuilder().setSeconds(time.getEpochSecond()).build();
+    /** Charges nothing until the customer resumes. */
+    private Standing paused(Contract contract, ProcessContext process) {
+        show(PAUSED, process);
+        var first = awaitSignalOr(Instant.MAX, process);
+        if (first.is(ON_RESUME)) return process.continueWith(Contracts.resumed(contract, process.now()));
+        return onSignal(first, contract, process);
+    }
+
+    /** Each stage takes all signals. A signal that stayed in the mailbox would take effect later: an old Resume would end the next pause. */
+    private First awaitSignalOr(Instant time, ProcessContext process) {
+        return process.first(ON_UPGRADE, ON_REPLACE_CARD, ON_PAUSE, ON_RESUME, ON_STOP, ON_SETTLE, process.until(time));
+    }
+
+    private Standing onSignal(First signal, Contract contract, ProcessContext process) {
+        if (signal.is(ON_STOP)) return show(STOPPED, process);
+        if (signal.is(ON_PAUSE)) return process.continueWith(Contracts.paused(contract));
+        if (signal.value() instanceof Card card) return process.continueWith(Contracts.withCard(contract, card));
+        if (signal.value() instanceof Choice choice)
+            return process.continueWith(Contracts.upgraded(contract, choice, process.now()));
+        // A Resume without a pause, or a late webhook.
+        return process.continueWith(contract);
+    }
+
+    private Standing charge(Contract contract, Limit limit, ProcessContext process) {
+        var next =
+                switch (new Charge(contract, provider, limit, process).collect()) {
+                    case PAID -> Contracts.paid(contract);
+                    case DECLINED -> Contracts.declined(contract, process.now());
+                    case FAILED -> Contracts.postponed(contract, process.now());
+                };
+        return process.continueWith(next);
+    }
+
+    private static Standing show(Standing.Stage stage, ProcessContext process) {
+        var standing = Standing.newBuilder().setStage(stage).build();
+        process.status(standing);
+        return standing;
+    }
+
+    private static void showNextCharge(Standing.Stage stage, Contract contract, ProcessContext process) {
+        var time = Contracts.timestamp(Contracts.nextCharge(contract));
+        process.status(Standing.newBuilder().setStage(stage).setNextCharge(time).build());
     }
 }

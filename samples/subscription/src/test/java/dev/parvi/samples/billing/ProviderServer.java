@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A provider on loopback that notes each request. It declines cards that begin with "bad", and a page of an export takes a second. */
+/** A provider on loopback that notes each request. It declines cards that begin with "bad", and answers 400 to "invalid". A page of an export takes a second. */
 final class ProviderServer implements AutoCloseable {
     static final int PAGES = 180;
     private static final long CHARGE_MILLIS = 150;
@@ -44,7 +45,11 @@ final class ProviderServer implements AutoCloseable {
     }
 
     String setting() {
-        return "--set=provider.url=http://127.0.0.1:" + server.getAddress().getPort();
+        return "--set=provider.url=" + url();
+    }
+
+    URI url() {
+        return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
     /** Returns the requests whose path begins like this, in their order. */
@@ -72,7 +77,7 @@ final class ProviderServer implements AutoCloseable {
                 ? "end"
                 : page > 0 ? Integer.toString(page + 1) : path.get(1).startsWith("bad") ? "declined" : "paid";
         try (exchange) {
-            exchange.sendResponseHeaders(200, body.length());
+            exchange.sendResponseHeaders(path.get(1).equals("invalid") ? 400 : 200, body.length());
             exchange.getResponseBody().write(body.getBytes(UTF_8));
         }
     }

@@ -1,46 +1,36 @@
 package dev.parvi.samples.billing;
 
+import static dev.parvi.samples.billing.BillingService.NOTHING;
+import static dev.parvi.samples.billing.BillingService.card;
+import static dev.parvi.samples.billing.BillingService.choice;
+import static dev.parvi.samples.billing.BillingService.contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.Empty;
-import com.google.protobuf.Timestamp;
 import dev.parvi.testkit.InMemoryEntities;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class SubscriptionTest {
-    private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
-    private static final Empty NOTHING = Empty.getDefaultInstance();
-
-    private final Map<String, String> requests = new LinkedHashMap<>();
-    private final InMemoryEntities entities = InMemoryEntities.of(Clock.fixed(START, ZoneOffset.UTC), new Invoice())
-            .with(new Subscription((key, path) -> {
-                requests.put(key, Arrays.toString(path));
-                return path[1].equals("bad") ? "declined" : path[1].equals("slow") ? "pending-1" : "paid";
-            }));
-    private final SubscriptionClient.BlockingSubscriptionClient subscriptions = SubscriptionClient.blocking(entities);
+    private final FakeProvider provider = new FakeProvider();
+    private final BillingService service = new BillingService(provider);
+    private final InMemoryEntities entities = service.entities;
+    private final SubscriptionClient.BlockingSubscriptionClient subscriptions = service.subscriptions;
 
     @Test
     void a_subscription_renews_with_its_new_plan_and_not_while_it_is_paused() {
         subscriptions.start("ann", contract("good"));
-        subscriptions.upgrade(
-                "ann", Choice.newBuilder().setPlan(plan("pro", 2_000)).build());
+        subscriptions.upgrade("ann", choice("pro", 2_000));
         entities.advance(ofDays(31));
         subscriptions.pause("ann", NOTHING);
         entities.advance(ofDays(365));
         subscriptions.resume("ann", NOTHING);
         subscriptions.stop("ann", NOTHING);
 
-        assertThat(requests.values())
-                .containsExactly("[charge, good, 1200]", "[charge, good, 2400]", "[charge, good, 2400]");
+        assertThat(provider.ledger()).containsExactly("1200/basic", "2400/pro", "2400/pro");
         assertThat(subscriptions.run("ann", contract("good")).getStage()).isEqualTo(Standing.Stage.STOPPED);
         assertThat(InvoiceClient.of(entities)
                         .list()
@@ -55,12 +45,9 @@ final class SubscriptionTest {
     void an_upgrade_starts_a_subscription_with_the_chosen_plan() {
         subscriptions.upgrade(
                 "ann",
-                Choice.newBuilder()
-                        .setPlan(plan("pro", 2_000))
-                        .setIfNew(contract("good"))
-                        .build());
+                choice("pro", 2_000).toBuilder().setIfNew(contract("good")).build());
 
-        assertThat(requests.values()).containsExactly("[charge, good, 2400]");
+        assertThat(provider.ledger()).containsExactly("2400/pro");
     }
 
     @Test
@@ -68,12 +55,12 @@ final class SubscriptionTest {
         for (var id : List.of("ann", "bob")) subscriptions.start(id, contract("bad"));
         entities.advance(ofDays(1));
         assertThat(inStage(Standing.Stage.DUNNING)).containsExactly("ann", "bob");
-        subscriptions.replaceCard("ann", Card.newBuilder().setToken("good").build());
+        subscriptions.replaceCard("ann", card("good"));
         assertThat(inStage(Standing.Stage.ACTIVE)).containsExactly("ann");
         entities.advance(ofDays(12));
 
         assertThat(inStage(Standing.Stage.UNPAID)).containsExactly("bob");
-        assertThat(requests.values()).filteredOn("[mail, bob]"::equals).hasSize(4);
+        assertThat(provider.operations).filteredOn("mail"::equals).hasSize(1 + 4);
     }
 
     @Test
@@ -81,11 +68,11 @@ final class SubscriptionTest {
         var webhook = new Webhook(entities, "secret");
         subscriptions.start("ann", contract("slow"));
         assertThat(webhook.receive(event("1"), "00")).isEqualTo(401);
-        assertThat(requests).hasSize(1);
+        assertThat(provider.operations).containsExactly("charge");
 
         assertThat(webhook.receive(event("1"), "bbb69c03935556e75f866991fbbfa4735d43df28a99c3f7e3521ba2bb1163af2"))
                 .isEqualTo(204);
-        assertThat(requests.values()).endsWith("[ask, pending-1]");
+        assertThat(service.invoices()).containsExactly("1200/basic");
         subscriptions.stop("ann", NOTHING);
         assertThat(webhook.receive(event("2"), "7a71b782307f183d5b856f59807ba587662b9532581453ec6edbeb892b8e80e3"))
                 .isEqualTo(204);
@@ -104,6 +91,66 @@ final class SubscriptionTest {
                 .hasSize(1);
     }
 
+    @Test
+    void a_charge_that_stays_pending_is_revoked_and_counts_as_declined() {
+        subscriptions.start("ann", contract("undecided"));
+        entities.advance(ofDays(2));
+
+        assertThat(provider.ledger()).isEmpty();
+        assertThat(inStage(Standing.Stage.DUNNING)).containsExactly("ann");
+    }
+
+    @Test
+    void a_cancellation_revokes_only_the_charge_under_way() {
+        subscriptions.start("ann", contract("good"));
+        subscriptions.replaceCard("ann", card("undecided"));
+        entities.advance(ofDays(30).plusMinutes(1));
+        assertThat(provider.ledger()).hasSize(2);
+        subscriptions.cancel("ann");
+
+        assertThat(provider.ledger()).containsExactly("1200/basic").isEqualTo(service.invoices());
+        assertThat(inStage(Standing.Stage.STOPPED)).containsExactly("ann");
+    }
+
+    @Test
+    void a_pause_during_dunning_is_not_billed() {
+        subscriptions.start("ann", contract("bad"));
+        subscriptions.pause("ann", NOTHING);
+        entities.advance(ofDays(365));
+        subscriptions.replaceCard("ann", card("good"));
+        subscriptions.resume("ann", NOTHING);
+        entities.advance(ofDays(29));
+
+        assertThat(provider.ledger()).containsExactly("1200/basic");
+    }
+
+    @Test
+    void a_failing_mail_does_not_stop_the_billing() {
+        provider.failingOperations.add("mail");
+        subscriptions.start("ann", contract("bad"));
+        subscriptions.replaceCard("ann", card("good"));
+        entities.advance(ofMinutes(5));
+
+        assertThat(provider.ledger()).containsExactly("1200/basic");
+    }
+
+    @Test
+    void the_key_of_an_invalid_card_pays_nothing_when_a_restore_repeats_it_with_a_good_one() {
+        subscriptions.start("ann", contract("good"));
+        subscriptions.replaceCard("ann", card("invalid"));
+        entities.advance(ofDays(31));
+        subscriptions.replaceCard("ann", card("good"));
+
+        var restored = new BillingService(provider);
+        restored.subscriptions.start("ann", contract("good"));
+        restored.subscriptions.replaceCard("ann", card("invalid"));
+        restored.skipTo(ofDays(32));
+        restored.subscriptions.replaceCard("ann", card("good"));
+        restored.entities.advance(ofHours(2));
+
+        assertThat(provider.ledger()).hasSize(2).isEqualTo(restored.invoices());
+    }
+
     private static byte[] event(String id) {
         return ("{\"id\":\"" + id + "\",\"livemode\":true,\"data\":{\"subscription\":\"ann\",\"risk\":[]}}")
                 .getBytes(UTF_8);
@@ -115,17 +162,5 @@ final class SubscriptionTest {
                 .where("customStatus.stage", stage)
                 .ids()
                 .join();
-    }
-
-    private static Plan plan(String name, long cents) {
-        return Plan.newBuilder().setName(name).setCents(cents).build();
-    }
-
-    private static Contract contract(String card) {
-        return Contract.newBuilder()
-                .setPlan(plan("basic", 1_000))
-                .setCard(Card.newBuilder().setToken(card))
-                .setDue(Timestamp.newBuilder().setSeconds(START.getEpochSecond()))
-                .build();
     }
 }
