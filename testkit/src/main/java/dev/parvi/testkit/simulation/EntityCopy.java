@@ -6,7 +6,6 @@ import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
-import dev.parvi.process.ProcessEntity;
 import dev.parvi.protobuf.ProcessState;
 import java.time.Instant;
 
@@ -17,7 +16,10 @@ final class EntityCopy extends MemoryEntity {
 
     private EntityCopy(SimulatedNode node, Cluster cluster, EntityCommand first) {
         super(
-                ProcessEntity.ownedBy(cluster.application().entity(first.type().name()), node),
+                cluster.application()
+                        .surroundings()
+                        .ownedEntities
+                        .apply(cluster.application().entity(first.type().name()), node),
                 first.id(),
                 cluster.limits(),
                 node.entityStore());

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 
 /** Formats the lines of traces. */
 final class Lines {
+    private static final int MESSAGE_LENGTH_MAX = 4_000;
     private static final TextFormat.Printer PRINTER = TextFormat.printer().emittingSingleLine(true);
 
     private Lines() {}
@@ -74,6 +75,7 @@ final class Lines {
     }
 
     private static String of(Message message) {
-        return "{" + PRINTER.printToString(message).strip() + "}";
+        var text = PRINTER.printToString(message).strip();
+        return "{" + (text.length() > MESSAGE_LENGTH_MAX ? text.substring(0, MESSAGE_LENGTH_MAX) + "..." : text) + "}";
     }
 }

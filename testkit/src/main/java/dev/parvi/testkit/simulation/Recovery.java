@@ -8,6 +8,7 @@ import dev.parvi.core.copy.Import;
 import dev.parvi.core.copy.Progress;
 import dev.parvi.core.copy.Promotion;
 import dev.parvi.core.copy.Standby;
+import dev.parvi.core.inspection.LostCommands;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventStore;
@@ -178,6 +179,7 @@ final class Recovery {
             throw new AssertionError("the copy has revision " + foreign.revision() + " of " + foreign.log()
                     + ", which its source never had");
         var cluster = new Cluster(run, disk, old.checks().forCopy(disk, earliest, latest));
+        run.application().surroundings().onCopy.accept(new LostCommands.Pair(old.disk(), disk));
         run.moveTo(cluster);
         cluster.operator().expect(resumption);
         var isLossy = earliest != Long.MAX_VALUE;

@@ -60,6 +60,7 @@ final class Run {
     /** @param plan adds the actions and faults to the loop, after the set-up */
     @Nullable
     AssertionError execute(Runnable plan) {
+        application.surroundings().onSeed.accept(loop);
         application.surroundings().providers.forEach(provider -> provider.begin(this));
         application.surroundings().readModels.values().forEach(Runnable::run);
         moveTo(cluster);

@@ -1,10 +1,14 @@
 package dev.parvi.testkit.simulation;
 
 import dev.parvi.core.backup.Restore;
+import dev.parvi.core.inspection.LostCommands;
 import dev.parvi.core.logs.Logs;
 import dev.parvi.core.ownership.Ownership;
 import dev.parvi.core.positions.DeliveryStore;
+import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityType;
+import dev.parvi.process.ProcessEntity;
+import dev.parvi.process.journal.ProcessOwner;
 import dev.parvi.protobuf.schema.Retention;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** The systems around an {@link Application}, and the parts of Parvi that a test of the simulation has broken. It must not change during a run. */
@@ -36,6 +41,9 @@ public final class Surroundings {
     UnaryOperator<DeliveryStore> workerStores = UnaryOperator.identity();
     UnaryOperator<Ownership> ownerships = UnaryOperator.identity();
     BiConsumer<Logs, Restore.Result> afterRestore = (store, result) -> {};
+    BiFunction<Entity<?, ?>, ProcessOwner, Entity<?, ?>> ownedEntities = ProcessEntity::ownedBy;
+    Consumer<EventLoop> onSeed = loop -> {};
+    Consumer<LostCommands.Pair> onCopy = stores -> {};
 
     public void addProvider(KeyedCalls provider) {
         providers.add(provider);
@@ -91,6 +99,17 @@ public final class Surroundings {
     /** Decorates what permits entities to load and to answer. */
     public void decorateOwnerships(UnaryOperator<Ownership> ofEntities) {
         ownerships = ofEntities;
+    }
+
+    /** Replaces the code with which an entity decides on a node. */
+    public void replaceEntities(BiFunction<Entity<?, ?>, ProcessOwner, Entity<?, ?>> onNode) {
+        ownedEntities = onNode;
+    }
+
+    /** Passes on the loop of each seed before its set-up, and both stores when the service moves to a copy. */
+    public void observe(Consumer<EventLoop> seeds, Consumer<LostCommands.Pair> copies) {
+        onSeed = seeds;
+        onCopy = copies;
     }
 
     /** Adds a last step to each restore of a backup. */

@@ -1,0 +1,23 @@
+package dev.parvi.testkit;
+
+import dev.parvi.testkit.ledger.Market;
+import dev.parvi.testkit.simulation.Surroundings;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("long")
+final class LongLedgerSimulationTest {
+    private static final int SEEDS = 3_000;
+
+    @Test
+    void each_charge_is_taken_or_undone_or_listed() {
+        LedgerSimulationTest.simulation(new Market()).run(SEEDS);
+    }
+
+    @Test
+    void a_restore_excuses_only_the_steps_that_it_has_lost() {
+        LedgerSimulationTest.simulation(new Market())
+                .breaking(Surroundings::alwaysRecover)
+                .run(SEEDS);
+    }
+}

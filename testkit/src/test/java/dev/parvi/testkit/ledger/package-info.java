@@ -1,0 +1,11 @@
+/**
+ * The simulation that judges processes by the ledger of a provider. Each seed of a {@code Market} runs either a {@code GeneratedRun} and its
+ * successors, or {@code Sales}. A generated function writes what it believes about each effect into its {@code Books}, and the {@code Audit} compares
+ * these beliefs and the unsettled effects with the ledger of the {@code Provider}.
+ *
+ * <p>An <em>item</em> names one thing that is paid at most once: a charge, or a child process by its id.
+ */
+@NullMarked
+package dev.parvi.testkit.ledger;
+
+import org.jspecify.annotations.NullMarked;
