@@ -315,7 +315,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
             throw guard.hold(new Withheld(
                     HoldReason.LIMIT_REACHED,
                     "the request of continueWith has more than 448 KiB; store the data in entities"));
-        tasks.finish();
+        tasks.finishRun();
         throw journal.continueWith(Calls.answered(ProcessCall.newBuilder(), request)
                 .setDigest(scope.keys().next(request))
                 .build());

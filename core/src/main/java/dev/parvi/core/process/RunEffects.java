@@ -69,6 +69,10 @@ final class RunEffects {
         settled.set(place);
     }
 
+    void unsettle(int place) {
+        settled.clear(place);
+    }
+
     /** Runs the undo of a call. Returns false if an operator has left it out. Its failure must not become a failure of the function. */
     boolean undo(int place, BooleanSupplier code) {
         settled.clear(place);

@@ -101,6 +101,13 @@ final class StartedTasks {
         waits.stop(call -> call.getPart() <= journal.part());
     }
 
+    /** Ends the tasks before {@code continueWith}. A cancelled run does not continue, so it does not take the results of the tasks that it joins here. */
+    void finishRun() {
+        var joined = untaken.stream().filter(task -> !task.hasLost).toList();
+        finish();
+        if (journal.isCancelled()) joined.forEach(task -> run.unsettle(task.work.place()));
+    }
+
     /** Runs the undo of a child, and ends the tasks that it has started. */
     void finishing(Runnable code) {
         var first = started;
