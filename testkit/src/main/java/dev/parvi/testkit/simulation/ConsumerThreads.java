@@ -31,6 +31,16 @@ final class ConsumerThreads {
         var thread = new ConsumerThread(code);
         started.add(thread);
         thread.start();
+        awaitRest();
+    }
+
+    /** Completes a future for which a thread waits. That does not block, so it needs no thread of its own. */
+    void release(Runnable completion) {
+        completion.run();
+        if (!(Thread.currentThread() instanceof ConsumerThread)) awaitRest();
+    }
+
+    private void awaitRest() {
         // One thread may release another that was looked at before it, so two passes in a row must find them at rest.
         for (var passes = 0; passes < 2; ) {
             started.removeIf(each -> !each.isAlive());

@@ -13,6 +13,7 @@ import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.process.DurableProcess;
 import java.time.Duration;
 import java.util.List;
@@ -39,10 +40,21 @@ class SimulatedHost implements TurnHost, WorkerHost.Observer {
 
     @Override
     public Runnable run(Runnable code) {
-        activeAt = loop.now();
-        if (node.hasCrashed()) cluster.threads().run(code);
-        else node.after(loop.below(3), () -> cluster.threads().run(code));
+        schedule(() -> cluster.threads().run(code));
         return () -> {};
+    }
+
+    @Override
+    public <T> T await(CompletableFuture<T> work) {
+        return Failures.await(work.whenCompleteAsync(
+                (result, failure) -> {},
+                completion -> schedule(() -> cluster.threads().release(completion))));
+    }
+
+    private void schedule(Runnable task) {
+        activeAt = loop.now();
+        if (node.hasCrashed()) task.run();
+        else node.after(loop.below(3), task);
     }
 
     @Override
