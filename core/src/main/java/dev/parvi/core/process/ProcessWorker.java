@@ -185,6 +185,7 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
         var state = context.state(ProcessState.class);
         if (hasLeftChild(own, state, context)) return;
         if (state.getCancelRequested() && !state.hasFailure()) cancelTasks(own, state, context);
+        if (hasLeftTasks(own, state, context)) return;
         var turn = ProcessTurn.newBuilder()
                 .setNumber(state.getTurn())
                 .setHasTasks(state.getWait().getHasTasks())
@@ -267,16 +268,29 @@ public final class ProcessWorker extends EventConsumer<ProcessEvent> {
     }
 
     /** Children that are tasks were joined at their start, so they are asked only to cancel them, and once a day. */
-    private void joinTasks(EntityName own, ProcessState state, DeliveryContext context) {
-        var cancels = state.getWait().getCall().getJoin().getMode() == ProcessJoin.Mode.STOP;
-        var children = cancels || state.getWait().getRenewed() ? Tasks.awaitedChildren(state) : List.<String>of();
-        if (children.isEmpty()) return;
+    private static List<String> childrenToAsk(ProcessState state) {
+        return stopsTasks(state) || state.getWait().getRenewed() ? Tasks.awaitedChildren(state) : List.of();
+    }
+
+    private static boolean stopsTasks(ProcessState state) {
+        return state.getWait().getCall().getJoin().getMode() == ProcessJoin.Mode.STOP;
+    }
+
+    /** Returns whether the wait for these children is over. It then gets no timer: a repeated delivery that leaves out a command must add nothing. */
+    private boolean hasLeftTasks(EntityName own, ProcessState state, DeliveryContext context) {
+        var children = childrenToAsk(state);
+        if (children.isEmpty()) return false;
         var now = (ProcessProgress)
                 hostOf(context).await(TurnWatch.progressOf(type(), context)).reply();
-        for (var child : children)
-            if (now.getTurn() == state.getTurn()) join(own, child, cancels, context);
-            else if (cancels) cancel(child, own, context);
-        if (cancels && now.getTurn() == state.getTurn())
+        if (now.getTurn() <= state.getTurn()) return false;
+        if (stopsTasks(state)) children.forEach(child -> cancel(child, own, context));
+        return true;
+    }
+
+    private static void joinTasks(EntityName own, ProcessState state, DeliveryContext context) {
+        var children = childrenToAsk(state);
+        for (var child : children) join(own, child, stopsTasks(state), context);
+        if (stopsTasks(state) && !children.isEmpty())
             breakCircle(
                     own,
                     state.getWait().getCall().toBuilder()
