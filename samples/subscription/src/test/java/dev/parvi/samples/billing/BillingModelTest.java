@@ -36,7 +36,7 @@ final class BillingModelTest {
     private record Entry(long hour, Action action) {}
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("billing.seeds", 16));
+        return LongStream.rangeClosed(1, Long.getLong("billing.seeds", 24));
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -45,12 +45,22 @@ final class BillingModelTest {
         var random = new SplittableRandom(seed);
         subscribe();
         for (var round = 0; round < ROUNDS && !model.hasEnded(); round++) {
-            var action = Action.values()[random.nextInt(Action.values().length)];
+            var action = nextAction(random);
             // An early Stop would leave little to compare.
             if (action == Action.STOP && round < ROUNDS - 3) action = Action.RESUME;
             act(action, GAPS_IN_TICKS.get(random.nextInt(GAPS_IN_TICKS.size())));
             if (random.nextInt(8) == 0) restore(Math.max(0, history.size() - random.nextInt(1, 6)));
         }
+    }
+
+    /** Every third action leads on to another stage. Otherwise few seeds would pause during dunning and then pay. */
+    private Action nextAction(SplittableRandom random) {
+        if (random.nextInt(3) > 0) return Action.values()[random.nextInt(Action.values().length)];
+        return switch (model.stage()) {
+            case ACTIVE -> Action.BAD_CARD;
+            case DUNNING -> Action.PAUSE;
+            default -> random.nextBoolean() ? Action.GOOD_CARD : Action.RESUME;
+        };
     }
 
     private void subscribe() {

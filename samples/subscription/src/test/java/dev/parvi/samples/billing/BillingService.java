@@ -40,7 +40,7 @@ final class BillingService {
         }
     }
 
-    /** Returns all invoices in the form of {@link FakeProvider#ledger}, in any order. */
+    /** Returns all invoices in the form of {@link FakeProvider#ledger}, ordered by month. */
     List<String> invoices() {
         return InvoiceClient.of(entities).list().orderBy("month").ids().join().stream()
                 .map(id -> InvoiceClient.blocking(entities).get(id, NOTHING))

@@ -151,6 +151,22 @@ final class SubscriptionTest {
         assertThat(provider.ledger()).hasSize(2).isEqualTo(restored.invoices());
     }
 
+    @Test
+    void an_invoice_has_what_was_paid_when_a_restore_repeats_an_upgrade_too_late() {
+        subscriptions.start("ann", contract("good"));
+        subscriptions.upgrade("ann", choice("pro", 2_000));
+        entities.advance(ofDays(31));
+
+        var restored = new BillingService(provider);
+        restored.subscriptions.start("ann", contract("good"));
+        restored.skipTo(ofDays(32));
+        restored.subscriptions.upgrade("ann", choice("pro", 2_000));
+
+        assertThat(restored.invoices())
+                .containsExactly("1200/basic", "2400/pro")
+                .isEqualTo(provider.ledger());
+    }
+
     private static byte[] event(String id) {
         return ("{\"id\":\"" + id + "\",\"livemode\":true,\"data\":{\"subscription\":\"ann\",\"risk\":[]}}")
                 .getBytes(UTF_8);
