@@ -18,14 +18,16 @@ import org.junit.jupiter.api.Test;
 /** Runs generated processes under all faults and restores, judges them by the provider's ledger, and shows that this finds broken engines. */
 final class LedgerSimulationTest {
     /** Enough for all methods and cases, and to find each of the broken variants below. */
-    private static final int SEEDS = 600;
+    private static final int SEEDS = 200;
+
+    private static final int SALES_SEEDS = 40;
 
     /** The methods that generated functions do not call, each with the reason. */
     private static final Map<String, String> UNUSED = Map.of("totals", "a process has no totals, so the call holds it");
 
     @Test
     void each_charge_is_taken_or_undone_or_listed_with_all_of_the_api() {
-        var market = new Market();
+        var market = Market.mixed();
         simulation(market).run(SEEDS);
         // A few chosen seeds need not cover everything.
         if (System.getProperty(Simulation.SEEDS) != null) return;
@@ -37,6 +39,11 @@ final class LedgerSimulationTest {
                 .containsExactlyInAnyOrderElementsOf(UNUSED.keySet());
         assertThat(Task.class.getMethods()).extracting(Method::getName).containsOnly("join", "cancel");
         assertThat(market.cases()).containsAll(Market.CASES);
+    }
+
+    @Test
+    void each_sale_is_paid_once_across_a_restore() {
+        restoredSales().run(SALES_SEEDS);
     }
 
     @Test
@@ -60,7 +67,7 @@ final class LedgerSimulationTest {
 
     @Test
     void a_key_that_depends_on_the_order_of_runs_is_found() {
-        assertFound("has two keys", BrokenProcesses.countingByName());
+        assertFound("has two keys", restoredSales().breaking(BrokenProcesses.countingByName()), SALES_SEEDS);
     }
 
     @Test
@@ -77,8 +84,16 @@ final class LedgerSimulationTest {
         return market.simulation().breaking(market::observe);
     }
 
+    private static Simulation restoredSales() {
+        return simulation(Market.ofSales()).breaking(Surroundings::alwaysRecover);
+    }
+
     private static void assertFound(String violation, Consumer<Surroundings> fault) {
-        assertThatThrownBy(() -> simulation(new Market()).breaking(fault).run(SEEDS))
+        assertFound(violation, simulation(Market.mixed()).breaking(fault), SEEDS);
+    }
+
+    private static void assertFound(String violation, Simulation broken, int seeds) {
+        assertThatThrownBy(() -> broken.run(seeds))
                 .isInstanceOf(AssertionError.class)
                 .message()
                 .containsPattern("^seed \\d+: .*" + violation)

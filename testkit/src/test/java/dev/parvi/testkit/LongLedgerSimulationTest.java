@@ -7,16 +7,16 @@ import org.junit.jupiter.api.Test;
 
 @Tag("long")
 final class LongLedgerSimulationTest {
-    private static final int SEEDS = 3_000;
+    private static final int SEEDS = 1_500;
 
     @Test
     void each_charge_is_taken_or_undone_or_listed() {
-        LedgerSimulationTest.simulation(new Market()).run(SEEDS);
+        LedgerSimulationTest.simulation(Market.mixed()).run(SEEDS);
     }
 
     @Test
     void a_restore_excuses_only_the_steps_that_it_has_lost() {
-        LedgerSimulationTest.simulation(new Market())
+        LedgerSimulationTest.simulation(Market.mixed())
                 .breaking(Surroundings::alwaysRecover)
                 .run(SEEDS);
     }

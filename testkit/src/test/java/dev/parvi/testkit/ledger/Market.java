@@ -45,11 +45,23 @@ public final class Market {
             .toList();
 
     /** The share of the seeds that run {@link Sales} instead of a generated function. */
-    private static final int SALES_PERCENT = 15;
+    private final int salesPercent;
 
     private final Set<Method> called = ConcurrentHashMap.newKeySet();
     private final Set<String> cases = new TreeSet<>();
     private @Nullable Seed seed;
+
+    private Market(int salesPercent) {
+        this.salesPercent = salesPercent;
+    }
+
+    public static Market mixed() {
+        return new Market(15);
+    }
+
+    public static Market ofSales() {
+        return new Market(100);
+    }
 
     /** Returns a simulation whose surroundings must still be passed to {@link #observe}. */
     public Simulation simulation() {
@@ -108,7 +120,7 @@ public final class Market {
             this.loop = loop;
             this.cancelPercent = loop.oneOf(0, 5, 20);
             this.provider = new Provider(loop, this::maybeCancel);
-            this.sales = loop.chance(SALES_PERCENT) ? new Sales(provider, loop.random()) : null;
+            this.sales = loop.chance(salesPercent) ? new Sales(provider, loop.random()) : null;
         }
 
         Note run(Note request, ProcessContext process) {
