@@ -3,6 +3,8 @@ package dev.parvi.testkit.ledger;
 import dev.parvi.core.copy.Progress;
 import dev.parvi.core.inspection.LostCommands;
 import dev.parvi.core.inspection.LostSteps;
+import dev.parvi.testkit.errands.ErrandEntity;
+import dev.parvi.testkit.errands.Jar;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,11 +20,11 @@ final class LostHistory implements LostCommands.Listener {
     static Set<String> keysOfSteps(LostCommands.Pair stores) {
         var lost = new LostHistory();
         new LostCommands(stores, "", Progress.silent(), lost).run();
-        return new LostSteps(stores, lost.commands)
-                .inJournals(lost.commands).stream()
-                        .filter(step -> step.status() == LostCommands.Status.LOST)
-                        .map(LostSteps.Step::key)
-                        .collect(Collectors.toSet());
+        var steps = new LostSteps(stores, lost.commands, List.of(new Jar(), new ErrandEntity()));
+        return steps.inJournals(lost.commands).stream()
+                .filter(step -> step.status() == LostCommands.Status.LOST)
+                .map(LostSteps.Step::key)
+                .collect(Collectors.toSet());
     }
 
     @Override
