@@ -64,6 +64,7 @@ final class ProcessKeysTest {
                 .build();
     }
 
+    @SuppressWarnings("NullAway") // A run that continues needs no type.
     private void runWith(IntStream inputs) {
         state = state.toBuilder()
                 .addAllCalls(inputs.mapToObj(ProcessKeysTest::charge).toList())
