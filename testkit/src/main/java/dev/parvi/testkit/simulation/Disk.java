@@ -14,6 +14,7 @@ import dev.parvi.persistence.StoredEvents;
 import dev.parvi.protobuf.ConsumerPosition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +40,21 @@ class Disk extends InMemoryStore {
 
     private Roster roster = Roster.NONE;
 
+    /** The member that has last loaded each entity. */
+    private final Map<String, SimulatedNode> loaders = new HashMap<>();
+
     Disk(EventLoop loop, Network network, int server) {
         this.loop = loop;
         this.feed = new SimulatedFeed(loop, network, this, server);
+    }
+
+    /** On Cassandra, the load of an entity with events fences the appends of its earlier owner. */
+    void onLoaded(String log, SimulatedNode node) {
+        if (isEntity(log) && !history(log).isEmpty() && roster.has(node.id())) loaders.put(log, node);
+    }
+
+    boolean isFenced(String log, SimulatedNode writer) {
+        return loaders.getOrDefault(log, writer) != writer;
     }
 
     /** Returns the store as a node reaches it. */

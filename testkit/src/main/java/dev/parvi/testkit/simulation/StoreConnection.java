@@ -93,14 +93,17 @@ final class StoreConnection {
     }
 
     private CompletableFuture<?> executeAsMember(StoreRequest request) {
+        var append = request.append();
+        var isFenced = append != null && disk.isFenced(append.entity(), node);
         return node.member() != null
-                        && cluster.deployment().storeChecksRoster()
+                        && (cluster.deployment().storeChecksRoster() || isFenced)
                         && !disk.roster().has(node.id())
                 ? CompletableFuture.failedFuture(new Network.Fault("the store refuses the write of a removed node"))
                 : execute(request);
     }
 
     private CompletableFuture<?> execute(StoreRequest request) {
+        if (request.is("recover")) disk.onLoaded(request.argument(0), node);
         if (request.is("deleteTo")) beforeErasure(request.argument(0), request.argument(1));
         var append = request.append();
         var before = append == null ? 0 : disk.history(append.entity()).size();
