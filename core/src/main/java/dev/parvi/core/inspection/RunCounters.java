@@ -22,17 +22,20 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Predicts which lost steps and commands of one process get other keys because of {@code continueWith}.
  *
  * <p>Each key contains a counter of earlier runs: see {@link EarlierUses} and {@link ProcessEvents#bucketOf}. A repetition follows the old history up
  * to the first lost outcome that can differ, such as the end of a wait for a signal. After that, runs may come in another order, and new runs may come
- * in between. A call then keeps its key only if it shares its counter with no other run.
+ * in between. A call then keeps its key only if it shares its counter with no other call.
  */
 final class RunCounters {
     /** Runs that the old store never had may fill a table that is almost full. */
     private static final int ALMOST_FULL = EarlierUses.KEPT_MAX - 100;
+
+    private static final Pattern NUMBER = Pattern.compile(" #\\d+$");
 
     private final String process;
     private final Map<String, Use> uses = new LinkedHashMap<>();
@@ -40,6 +43,7 @@ final class RunCounters {
     /** The runs that have used each counter, by whether steps are counted with their inputs. */
     private final Map<List<Object>, NavigableSet<Integer>> runs = new HashMap<>();
 
+    private final Map<List<Object>, Integer> seriesLengths = new HashMap<>();
     private ProcessState state = ProcessState.getDefaultInstance();
     private boolean mayDiverge;
     private boolean mayReset;
@@ -55,6 +59,13 @@ final class RunCounters {
     private record Use(ProcessCall call, String subject, int run, int earlier, boolean mayMove) {
         boolean isStep() {
             return call.getKind() == ProcessCall.Kind.STEP;
+        }
+
+        /** Calls with the same result are numbered within a run, and the end of a run can come between them. */
+        List<Object> series() {
+            return isStep()
+                    ? List.of(NUMBER.matcher(subject).replaceFirst(""), call.getDigest())
+                    : List.of(Calls.receiverOf(call));
         }
 
         List<Object> counter(boolean countsInputs) {
@@ -153,7 +164,7 @@ final class RunCounters {
                 ? EarlierUses.of(state, call)
                 : state.getUsesOrDefault(ProcessEvents.bucketOf(subject), 0);
         var use = new Use(call, subject, state.getRuns(), earlier, mayDiverge);
-        uses.putIfAbsent(key, use);
+        if (uses.putIfAbsent(key, use) == null) seriesLengths.merge(use.series(), 1, Integer::sum);
         runsOf(use, false).add(use.run);
         runsOf(use, true).add(use.run);
     }
@@ -183,7 +194,8 @@ final class RunCounters {
         // Any new run may have a step with the same name.
         var isOpenToNewRuns =
                 use.isStep() && (!countsInputs || use.call.getDigest().isEmpty() || mayReset);
-        if (use.mayMove && (earlier > 0 || sharing.size() > 1 || isOpenToNewRuns)) return Change.POSSIBLE;
+        var isRepeated = earlier > 0 || sharing.size() > 1 || seriesLengths.getOrDefault(use.series(), 0) > 1;
+        if (use.mayMove && (isRepeated || isOpenToNewRuns)) return Change.POSSIBLE;
         return Change.certainIf(earlier != use.earlier);
     }
 }

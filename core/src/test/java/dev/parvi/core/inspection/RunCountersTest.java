@@ -64,6 +64,13 @@ final class RunCountersTest {
     }
 
     @Test
+    void equal_steps_of_one_run_may_get_into_two_runs() {
+        start(true);
+        run(SIGNAL, "tea", "coffee", "coffee");
+        assertThat(predict(true)).containsExactly(NONE, POSSIBLE, POSSIBLE);
+    }
+
+    @Test
     void a_lost_start_of_an_earlier_release_changes_the_keys_that_are_now_counted_differently() {
         start(false);
         run(SLEEP, "a");
@@ -169,11 +176,12 @@ final class RunCountersTest {
     private void charge(String... inputs) {
         var record = ProcessRecord.newBuilder();
         for (var input : inputs) {
-            var key = revision + "/" + input;
+            var number = lostKeys.contains(revision + "/" + input) ? " #2" : "";
+            var key = revision + "/" + input + number;
             lostKeys.add(key);
             record.addCalls(ProcessCall.newBuilder()
                     .setKind(ProcessCall.Kind.STEP)
-                    .setName("charge")
+                    .setName("charge" + number)
                     .setPlace(state.getCallsCount() + record.getCallsCount())
                     .setDigest(input.isEmpty() ? ByteString.EMPTY : ResultValues.digestOf(input))
                     .setStepKey(key));
