@@ -11,6 +11,8 @@ import java.util.List;
 /**
  * One charge of a card. It ends either paid and with an invoice, or revoked, so the next charge cannot pay the same period again.
  *
+ * <p>A question or a mail needs no undoing. Their empty undos say so, or a cancellation that interrupts them would report them as unsettled.
+ *
  * <p>Each replay creates its own instance, which may therefore keep the context in a field.
  */
 final class Charge {
@@ -58,6 +60,7 @@ final class Charge {
         return Result.DECLINED;
     }
 
+    /** Only a task can be undone after it has returned, as a declined charge must be. */
     private Task<Payment> start() {
         return process.startStep(
                 "charge",
@@ -81,7 +84,12 @@ final class Charge {
         for (var pass = 1; payment.isPending() && process.now().isBefore(deadline); pass++) {
             process.first(Subscription.ON_SETTLE, process.until(process.now().plus(Duration.ofHours(1))));
             payment = process.step(
-                    "ask", List.of(reference(), pass), Payment.class, retry, key -> provider.ask(key, first));
+                    "ask",
+                    List.of(reference(), pass),
+                    Payment.class,
+                    retry,
+                    key -> provider.ask(key, first),
+                    asked -> {});
         }
         return payment;
     }
@@ -100,7 +108,7 @@ final class Charge {
 
     private void remindCustomer() {
         try {
-            process.step("mail", reference(), FOR_TWO_MINUTES, key -> provider.mail(key, process.id()));
+            process.step("mail", reference(), FOR_TWO_MINUTES, key -> provider.mail(key, process.id()), sent -> {});
         } catch (StepFailed failure) {
             // Billing goes on, whether or not the mail was sent.
             process.keep(failure);
