@@ -3,6 +3,7 @@ package dev.parvi.process;
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import java.time.Duration;
@@ -233,6 +234,16 @@ public interface ProcessContext extends EntityClient {
      */
     default void keep(StepFailed failure) {}
 
+    /**
+     * Like {@link #undo(StepFailed)}, for a step whose code has thrown this rejection. An earlier attempt of that step may have taken effect.
+     */
+    default void undo(Rejection rejection) {
+        throw new UnsupportedOperationException("this context has no steps with an undo");
+    }
+
+    /** Like {@link #keep(StepFailed)}, for a step whose code has thrown this rejection. Does nothing for the rejection of an entity or a child. */
+    default void keep(Rejection rejection) {}
+
     /** Starts a step without a result, and does not wait for it. */
     default Task<Void> startStep(String name, Object input, Retry retry, Action code) {
         return startStep(name, input, void.class, retry, withoutResult(code));
@@ -283,10 +294,10 @@ public interface ProcessContext extends EntityClient {
      * process fails. A child that has not completed runs its own compensations.
      *
      * <pre>{@code
-     * process.startChild(() -> BookingClient.of(process).run(id, request), booked -> rooms.release(booked.getRoom(), stay));
+     * process.startChild(() -> BookingClient.of(process).run(id, request), booked -> rooms.blocking().release(booked.getRoom(), stay));
      * }</pre>
      *
-     * @param undo is no step, but code like a {@linkplain #onFailure compensation}: it calls other systems through steps
+     * @param undo is no step, but code like a {@linkplain #onFailure compensation}: it calls other systems through steps, and must wait for its commands
      */
     default <T> Task<T> startChild(Supplier<? extends CompletableFuture<T>> run, Consumer<? super T> undo) {
         throw new UnsupportedOperationException("this context has no tasks");

@@ -17,8 +17,8 @@ public interface StepOutcome<T> {
     boolean isUnknown();
 
     /**
-     * Returns whether the step was clearly refused, so that there is nothing to undo. Its code has thrown a {@link dev.parvi.entity.Rejection}, or a
-     * {@link dev.parvi.entity.StepFailed} in its only attempt. {@link #isUnknown} is true then too, so ask this first.
+     * Returns whether the step was clearly refused, so that there is nothing to undo. Its only attempt has thrown a {@link dev.parvi.entity.Rejection}
+     * or a {@link dev.parvi.entity.StepFailed}. {@link #isUnknown} is true then too, so ask this first.
      */
     default boolean isRefused() {
         return false;

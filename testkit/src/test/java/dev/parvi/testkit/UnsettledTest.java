@@ -7,6 +7,7 @@ import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.process.ProcessContext;
@@ -95,6 +96,76 @@ final class UnsettledTest extends ErrandFixture {
         entities.advance(ofHours(1));
 
         assertThat(log).containsExactly("first true", "second false");
+    }
+
+    @Test
+    void a_rejection_after_an_unknown_outcome_is_reported_unless_the_function_settles_it() {
+        release(process -> {
+            try {
+                process.step(
+                        "charge",
+                        1,
+                        key -> {
+                            if (charged.add(key)) throw new IOException("504");
+                            throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "401");
+                        },
+                        step -> log.add(process.id() + " " + step.isRefused()));
+            } catch (Rejection rejection) {
+                if (process.id().equals("undo")) process.undo(rejection);
+                if (process.id().equals("keep")) process.keep(rejection);
+            }
+        });
+        start("undo", "keep");
+        runToEnd();
+
+        assertThat(log).containsExactly("undo false");
+        assertThat(List.of("e", "undo", "keep"))
+                .map(id -> errands.get(id).getUnsettledTotal())
+                .containsExactly(1, 0, 0);
+    }
+
+    @Test
+    void cancel_is_false_for_a_child_with_an_earlier_run_or_an_unsettled_grandchild() {
+        errand.replace((request, process) -> {
+            switch (process.id()) {
+                case "e" -> {
+                    for (var id : List.of("idle", "runs", "middle")) {
+                        var child = childWithUndo(process, id);
+                        process.sleep(ofHours(1));
+                        var line = id + " " + child.cancel();
+                        process.step("note", line, key -> log.add(line));
+                    }
+                }
+                case "last" -> chargeWithoutAnswer(process);
+                default -> {
+                    if (process.id().equals("middle"))
+                        ErrandClient.blocking(process).run("last", request);
+                    if (request.getText().equals("runs")) process.step("charge", charged::add);
+                    if (List.of("idle", "runs").contains(request.getText())) process.continueWith(note("", 0));
+                    process.sleep(ofDays(1));
+                }
+            }
+            return request;
+        });
+        runToEnd();
+
+        assertThat(log).containsExactly("idle true", "runs false", "middle false");
+    }
+
+    @Test
+    void a_completed_child_in_an_all_that_throws_is_reported_unless_it_has_a_compensation() {
+        release(process -> {
+            if (process.id().equals("bad")) throw new StepFailed("no");
+            if (process.id().equals("e"))
+                process.all(
+                        List.of("dropped", "covered", "bad"),
+                        id -> ErrandClient.of(process).run(id, note("", 0)).thenRun(() -> {
+                            if (id.equals("covered")) process.onFailure(() -> {});
+                        }));
+        });
+        runToEnd();
+
+        assertThat(unsettledKeys()).containsExactly("errand/dropped");
     }
 
     @Test

@@ -29,6 +29,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,9 @@ final class CallJournal {
 
     private final Map<String, Boolean> markers = new HashMap<>();
     private boolean isUndoingChild;
+
+    /** The place of the call whose undo the function runs. */
+    private OptionalInt undoOf = OptionalInt.empty();
 
     /** The number of calls that the code has repeated or added. */
     private int madeCalls;
@@ -170,7 +175,7 @@ final class CallJournal {
 
     /** Returns whether the process waits for a child that it has started. It does so even in an abandoned part, to pass the cancellation on. */
     boolean mayAwaitChild() {
-        return !hasFailed() && !effects.isRehearsal();
+        return !hasFailed() && !isInAbandonedUndo() && !effects.isRehearsal();
     }
 
     /** Returns whether an open call gets a further attempt. */
@@ -189,7 +194,26 @@ final class CallJournal {
 
     /** Returns whether the current part is only replayed. */
     private boolean isClosed() {
-        return hasFailed() || isAbandoned();
+        return hasFailed() || isAbandoned() || isInAbandonedUndo();
+    }
+
+    private boolean isInAbandonedUndo() {
+        return undoOf.isPresent() && isUndoAbandoned(undoOf.getAsInt());
+    }
+
+    boolean isUndoAbandoned(int place) {
+        return state.getInterventionsList().stream().anyMatch(each -> each.hasUndoOf() && each.getUndoOf() == place);
+    }
+
+    /** Runs an undo within the function. If an operator has abandoned it, it only repeats its recorded calls. */
+    boolean inUndo(int place, BooleanSupplier code) {
+        var outer = undoOf;
+        undoOf = OptionalInt.of(place);
+        try {
+            return code.getAsBoolean();
+        } finally {
+            undoOf = outer;
+        }
     }
 
     boolean isAbandoned() {
@@ -205,9 +229,9 @@ final class CallJournal {
     }
 
     /** Returns the answer to a marker, and records it. */
-    boolean isAfter(String change) {
+    boolean isAfter(Kind kind, String change) {
         return markers.computeIfAbsent(change, first -> {
-            var marker = call(Kind.MARKER, change);
+            var marker = call(kind, change);
             if (repeat(marker) != null) return true;
             if (isReplaying() || !guard.guarded(() -> effects.isAfter(change))) return false;
             add(marker.setValue(ByteString.EMPTY));
@@ -330,6 +354,7 @@ final class CallJournal {
     }
 
     Stop await(ProcessWait.Builder wait) {
+        undoOf.ifPresent(wait::setUndoOf);
         next.setWait(wait);
         return guard.stop(Stop.Kind.TURN, null);
     }
@@ -398,6 +423,10 @@ final class CallJournal {
 
     boolean isCompensating() {
         return part > 0 || isUndoingChild;
+    }
+
+    int compensations() {
+        return compensations.size();
     }
 
     int madeCalls() {

@@ -6,6 +6,7 @@ import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.ListQuery;
+import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.results.ResultValues;
@@ -196,6 +197,19 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
         steps.keep(failure);
     }
 
+    @Override
+    public void undo(Rejection rejection) {
+        enterInOrder();
+        requireJournal("process.undo");
+        steps.undo(rejection);
+    }
+
+    @Override
+    public void keep(Rejection rejection) {
+        enterInOrder();
+        steps.keepIfOfStep(rejection);
+    }
+
     private <T> Task<T> start(Supplier<StartedTasks.Work<T>> work) {
         enterInOrder();
         requireJournal("a task");
@@ -354,7 +368,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     @Override
     public boolean isAfter(String change) {
         enterInOrder();
-        return journal.isAfter(change);
+        return journal.isAfter(Kind.MARKER, change);
     }
 
     private void enterOutsideOfVisits(String what) {

@@ -52,6 +52,9 @@ final class ProcessCommands {
 
     private @Nullable Visit visit;
 
+    /** The places of the children whose results the function gets only if the current {@code all} returns. */
+    private final List<Integer> childrenOfAll = new ArrayList<>();
+
     /** The visit of one entity in a fan-out. A replay skips it, so it has counters and random numbers of its own. */
     record Visit(String entity, String fanOut, Map<String, Integer> counts, IntSupplier random) {}
 
@@ -130,7 +133,7 @@ final class ProcessCommands {
         asked.hasUndo = undo != null;
         record(round);
         var child = new ChildTask<>(scope, asked.call.getPlace(), () -> awaitTask(asked, result), result, undo);
-        if (undo != null) journal.onFailure(child::undo);
+        if (undo != null) scope.run().undoOnFailure(child::undo);
         if (Calls.isOpen(asked.call)) {
             if (!journal.mayResume()) throw journal.endPart();
             var failure = execute(round);
@@ -194,8 +197,11 @@ final class ProcessCommands {
         var outer = visit;
         for (var asked : answered) {
             visit = asked.visit;
-            if (asked.awaitsEnd) scope.run().settle(asked.place);
+            var before = journal.compensations();
             asked.answer.complete(outcomes.next());
+            if (!asked.awaitsEnd) continue;
+            if (group == null || journal.compensations() > before) scope.run().settle(asked.place);
+            else childrenOfAll.add(asked.place);
         }
         visit = outer;
         if (failure != null) throw guard.hold(failure);
@@ -393,7 +399,9 @@ final class ProcessCommands {
                     else first = first == null ? rejection : journal.blame(first, journal.sourcesOf(rejection));
                 if (first != null) throw first;
             }
+            childrenOfAll.forEach(scope.run()::settle);
         } finally {
+            childrenOfAll.clear();
             journal.endUnordered();
         }
         return results;

@@ -2,6 +2,7 @@ package dev.parvi.core.process;
 
 import com.google.protobuf.ByteString;
 import dev.parvi.core.limits.LimitRules;
+import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.results.ResultValues;
@@ -43,7 +44,7 @@ final class ProcessSteps {
     private final boolean isJournaled;
     private final Map<List<Object>, Integer> counts = new HashMap<>();
     private final Set<String> keys = new HashSet<>();
-    private final Map<StepFailed, Begun<?>> failures = new IdentityHashMap<>(2);
+    private final Map<RuntimeException, Begun<?>> failures = new IdentityHashMap<>(2);
     private boolean isUndoing;
 
     /**
@@ -93,7 +94,7 @@ final class ProcessSteps {
         return result;
     }
 
-    void undo(StepFailed failure) {
+    void undo(RuntimeException failure) {
         var failed = stepOf(failure, "undo");
         if (failed.undo == null)
             throw guard.misuse(Calls.describe(waits.callAt(failed.place))
@@ -105,10 +106,15 @@ final class ProcessSteps {
         scope.run().settle(stepOf(failure, "keep").place);
     }
 
-    private Begun<?> stepOf(StepFailed failure, String method) {
+    void keepIfOfStep(Rejection rejection) {
+        var failed = failures.get(rejection);
+        if (failed != null) scope.run().settle(failed.place);
+    }
+
+    private Begun<?> stepOf(RuntimeException failure, String method) {
         var failed = failures.get(failure);
         if (failed != null) return failed;
-        throw guard.misuse("process." + method + " needs the StepFailed that a step of this process has thrown");
+        throw guard.misuse("process." + method + " needs the exception that a step of this process has thrown");
     }
 
     <T> StartedTasks.Work<T> start(Request<T> step, ProcessContext.@Nullable Undo<T> undo) {
@@ -131,7 +137,7 @@ final class ProcessSteps {
         var begun = new Begun<>(step, call.getPlace(), undo);
         // An undo that does not end is reported as its step.
         if (isUndoing) scope.run().settle(begun.place);
-        if (undo != null) journal.onFailure(begun::undo);
+        if (undo != null) scope.run().undoOnFailure(begun::undo);
         var runsAgain =
                 scope.start().isForced() && !Tasks.isPendingStep(call) && !StepResults.isReadable(call, step.type);
         if (call.hasTask()) onTask(runsAgain ? journal.update(Calls.reopened(call)) : call, step);
@@ -193,7 +199,7 @@ final class ProcessSteps {
             if (call.hasRejection())
                 throw journal.blame(
                         call.getRejects()
-                                ? Calls.rejection(call.getRejection())
+                                ? thrown(Calls.rejection(call.getRejection()))
                                 : failure(call, call.getRejection().getMessage()),
                         List.of(place));
             if (mayBeCancelled) throw failure(call, "the step was cancelled");
@@ -202,8 +208,11 @@ final class ProcessSteps {
                     : guard.differ("it needs the result of " + Calls.describe(call) + ", which it has cancelled");
         }
 
-        private StepFailed failure(ProcessCall call, String reason) {
-            var failure = new StepFailed(reason, scope.keys().ofStep(call), RunEffects.isRefused(call));
+        private RuntimeException failure(ProcessCall call, String reason) {
+            return thrown(new StepFailed(reason, scope.keys().ofStep(call), RunEffects.isRefused(call)));
+        }
+
+        private RuntimeException thrown(RuntimeException failure) {
             failures.put(failure, this);
             return failure;
         }

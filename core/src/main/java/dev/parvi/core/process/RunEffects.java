@@ -1,9 +1,12 @@
 package dev.parvi.core.process;
 
+import com.google.protobuf.ByteString;
 import dev.parvi.core.positions.Withheld;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.StepFailed;
+import dev.parvi.entity.util.Failures;
 import dev.parvi.process.journal.Calls;
+import dev.parvi.process.journal.EarlierUses;
 import dev.parvi.protobuf.HoldReason;
 import dev.parvi.protobuf.ProcessCall;
 import dev.parvi.protobuf.ProcessState;
@@ -28,23 +31,26 @@ final class RunEffects {
     private final FunctionGuard guard;
     private final CallJournal journal;
     private final ProcessKeys keys;
+    private final boolean wasForced;
     private final BitSet settled = new BitSet();
+    private final BitSet settledParts = new BitSet();
+    private final BitSet abandonedUndos = new BitSet();
     private OptionalInt failedUndo = OptionalInt.empty();
 
-    RunEffects(ProcessKeys keys, FunctionGuard guard, CallJournal journal) {
+    RunEffects(ProcessKeys keys, FunctionGuard guard, CallJournal journal, boolean wasForced) {
+        this.wasForced = wasForced;
         this.state = keys.state();
         this.guard = guard;
         this.journal = journal;
         this.keys = keys;
     }
 
-    /** Returns whether a step has ended without an effect. A {@code StepFailed} says nothing about the attempts before it. */
+    /** Returns whether a step has ended without an effect. A refusal says nothing about the attempts before it. */
     static boolean isRefused(ProcessCall step) {
-        return step.getRejects()
-                || !step.getRejection().getCode().isEmpty()
-                        && !step.getRepeated()
-                        && step.getAttempts() <= 1
-                        && step.getTask().getBegun() <= 1;
+        return !step.getRejection().getCode().isEmpty()
+                && !step.getRepeated()
+                && step.getAttempts() <= 1
+                && step.getTask().getBegun() <= 1;
     }
 
     /** Returns false for a task that has only waited. */
@@ -57,16 +63,29 @@ final class RunEffects {
     }
 
     static boolean isOwnMarker(ProcessCall call) {
-        return call.getKind() == ProcessCall.Kind.MARKER && call.getName().startsWith(OWN_MARKER);
+        return (call.getKind() == ProcessCall.Kind.MARKER || call.getKind() == ProcessCall.Kind.SLEEP)
+                && call.getName().startsWith(OWN_MARKER);
+    }
+
+    /** An earlier release ignores a marker, and would take the other branch after a rollback. For a sleep that it does not make, it holds the process. */
+    boolean isCancelCorrected(int place) {
+        return isCorrected(ProcessCall.Kind.SLEEP, "cancel " + place);
     }
 
     /** Returns false if an earlier release of Parvi has passed this place. The replay must then repeat its wrong answer. */
-    boolean isCorrected(String subject, int place) {
-        return journal.isAfter(OWN_MARKER + subject + " " + place);
+    private boolean isCorrected(ProcessCall.Kind kind, String subject) {
+        // Forced code leaves out recorded calls, so these do not show that it has been here.
+        return journal.isAfter(kind, OWN_MARKER + subject) || wasForced && EarlierUses.countsInputs(state);
     }
 
+    /** An abandoned undo may be half done, so its effect stays unsettled. */
     void settle(int place) {
-        settled.set(place);
+        settled.set(place, !abandonedUndos.get(place));
+    }
+
+    /** Notes that the current compensation has left nothing unreported. */
+    void settlePart() {
+        settledParts.set(journal.part());
     }
 
     void unsettle(int place) {
@@ -76,20 +95,57 @@ final class RunEffects {
     /** Runs the undo of a call. Returns false if an operator has left it out. Its failure must not become a failure of the function. */
     boolean undo(int place, BooleanSupplier code) {
         settled.clear(place);
+        if (journal.isUndoAbandoned(place)) replayAbandoned(place, code);
+        else settled.set(place, journal.part() > 0 ? code.getAsBoolean() : undoInFunction(place, code));
+        return settled.get(place);
+    }
+
+    /** Registers an undo as a compensation. If that is abandoned, its call is reported. */
+    void undoOnFailure(Runnable undo) {
+        journal.onFailure(() -> {
+            settlePart();
+            undo.run();
+        });
+    }
+
+    private boolean undoInFunction(int place, BooleanSupplier code) {
         try {
-            settled.set(place, code.getAsBoolean());
-            return settled.get(place);
-        } catch (Rejection | StepFailed failure) {
+            return journal.inUndo(place, code);
+        } catch (RuntimeException thrown) {
             guard.requireRunning();
-            if (journal.part() > 0 || !isCorrected("undo", place)) throw failure;
-            if (state.getInterventionsList().stream().anyMatch(each -> each.hasUndoOf() && each.getUndoOf() == place))
-                return false;
-            failedUndo = OptionalInt.of(place);
-            throw guard.hold(journal.blame(
-                    new Withheld(
-                            HoldReason.COMPENSATION_FAILED,
-                            describeUndo(place) + " has failed: " + failure.getMessage()),
-                    journal.sourcesOf(failure)));
+            var failure = Failures.cause(thrown);
+            if (!(failure instanceof Rejection || failure instanceof StepFailed))
+                throw ofUndo(place, guard.hold(failure));
+            if (!isCorrected(ProcessCall.Kind.MARKER, "undo " + place)) throw thrown;
+            var hold = new Withheld(
+                    HoldReason.COMPENSATION_FAILED, describeUndo(place) + " has failed: " + failure.getMessage());
+            throw ofUndo(place, guard.hold(journal.blame(hold, journal.sourcesOf(failure))));
+
+        } catch (Stop stopped) {
+            throw ofUndo(place, stopped);
+        }
+    }
+
+    private Stop ofUndo(int place, Stop stop) {
+        if (isFailure(stop) && failedUndo.isEmpty()) failedUndo = OptionalInt.of(place);
+        return stop;
+    }
+
+    private static boolean isFailure(Stop stop) {
+        var cause = stop.getCause();
+        return stop.kind == Stop.Kind.HELD && cause != null && Withheld.reasonOf(cause) != HoldReason.CODE_DIFFERS;
+    }
+
+    /** Meets the calls that the undo had made, and lets the function go on from wherever it has stopped. */
+    private void replayAbandoned(int place, BooleanSupplier code) {
+        if (abandonedUndos.get(place) || journal.part() > 0) return;
+        abandonedUndos.set(place);
+        try {
+            var unused = journal.inUndo(place, code);
+        } catch (RuntimeException | Stop ended) {
+            var stop = guard.takeStop();
+            if (stop != null && stop.kind != Stop.Kind.PART && !isFailure(stop))
+                throw guard.stop(stop.kind, stop.getCause());
         }
     }
 
@@ -111,8 +167,9 @@ final class RunEffects {
             for (var call : each)
                 if (call.getKind() == ProcessCall.Kind.PROCESS && Calls.hasOutcome(call))
                     results.put(call.getName(), call);
-        var hasChanged = false;
+        var hasChanged = markAbandonedParts(calls);
         for (var call : calls) {
+            if (isOwnMarker(call)) continue;
             var effect = settled.get(call.getPlace()) ? Optional.<UnsettledEffect>empty() : effectOf(call, results);
             if (effect.isEmpty() && !call.hasUnsettled()) continue;
             var marked = call.toBuilder().clearUnsettled();
@@ -121,6 +178,21 @@ final class RunEffects {
             hasChanged = true;
         }
         if (hasChanged) journal.write(ProcessWrite.newBuilder());
+    }
+
+    /** No call says what a compensation was meant to take back, so a marker carries its report. Returns whether one was added. */
+    private boolean markAbandonedParts(List<ProcessCall> calls) {
+        for (var part = settledParts.nextClearBit(1);
+                part < journal.part();
+                part = settledParts.nextClearBit(part + 1)) {
+            var name = OWN_MARKER + "compensation " + part;
+            if (calls.stream().noneMatch(call -> call.getName().equals(name)))
+                journal.add(journal.call(ProcessCall.Kind.MARKER, name)
+                        .setValue(ByteString.EMPTY)
+                        .setUnsettled(UnsettledEffect.newBuilder()
+                                .setWhat("the work behind the abandoned compensation " + part)));
+        }
+        return journal.calls().all().size() > calls.size();
     }
 
     /** A command or fan-out stays open only if an operator has given it up. */

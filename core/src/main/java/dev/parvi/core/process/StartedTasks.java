@@ -111,9 +111,14 @@ final class StartedTasks {
     /** Runs the undo of a child, and ends the tasks that it has started. */
     void finishing(Runnable code) {
         var first = started;
-        code.run();
-        guard.requireRunning();
-        finishFrom(first);
+        try {
+            code.run();
+            guard.requireRunning();
+            finishFrom(first);
+        } finally {
+            // The function goes on after an abandoned undo, and must not join its tasks.
+            untaken.removeIf(task -> task.number >= first);
+        }
     }
 
     private void finishFrom(int first) {
@@ -187,7 +192,7 @@ final class StartedTasks {
                 work.result(true);
                 return false;
             } catch (Rejection | StepFailed unsuccessful) {
-                return !work.mayStand() || !run.isCorrected("cancel", work.place());
+                return !work.mayStand() || !run.isCancelCorrected(work.place());
             }
         }
     }

@@ -87,7 +87,8 @@ public final class TurnRunner {
         this.guard = new FunctionGuard(start.host());
         this.journal = new CallJournal(start, guard, effects);
         var keys = new ProcessKeys(start.entity(), state);
-        this.scope = new Scope(start, guard, journal, effects, keys, new RunEffects(keys, guard, journal), done);
+        this.scope = new Scope(
+                start, guard, journal, effects, keys, new RunEffects(keys, guard, journal, start.wasForced()), done);
         this.context = new FunctionContext(scope);
     }
 
@@ -226,6 +227,7 @@ public final class TurnRunner {
                     compensation.run();
                     guard.requireRunning();
                     context.finishTasks();
+                    scope.run().settlePart();
                 };
             if (!journal.isAbandoned()) journal.requireMet("");
         }

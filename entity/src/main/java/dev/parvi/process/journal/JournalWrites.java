@@ -168,7 +168,8 @@ public final class JournalWrites {
                 .addAllParents(state.getParentsList())
                 .setHasWaited(state.getHasWaited())
                 .setUnsettled(Unsettled.countMarked(state));
-        if (end.getUnsettled() + state.getUnsettledTotal() > 0)
+        if (Unsettled.leavesEffects(state, end.getStatus())
+                || end.getCallsList().stream().anyMatch(ProcessCall::getLeavesEffects))
             end.getResultBuilder().setLeavesEffects(true);
         if (mustForget()) end.setForgetsAt(Calls.timestamp(waits.now().plus(FORGOTTEN_AFTER)));
         return ProcessEvent.newBuilder().setEnded(end).build();
@@ -204,7 +205,7 @@ public final class JournalWrites {
     }
 
     /**
-     * Ends the wait, or the function or compensation that is held. The remaining compensations follow. After a failed undo, the function continues.
+     * Ends the wait, or the function or compensation that is held. The remaining compensations follow. After an undo, the function continues.
      *
      * @param child unless it is empty, only a wait for this process is ended, because it is circular
      */
@@ -228,6 +229,8 @@ public final class JournalWrites {
                         ? "the " + (child.isEmpty() ? "" : "circular ") + "wait for " + Calls.describe(awaited)
                         : state.getHold().getSubject());
         if (state.getHold().hasUndoOf()) abandoned.setUndoOf(state.getHold().getUndoOf());
+        else if (state.getWait().hasUndoOf())
+            abandoned.setUndoOf(state.getWait().getUndoOf());
         else if (!state.hasWait())
             abandoned
                     .setPart(state.getHold().getPart())

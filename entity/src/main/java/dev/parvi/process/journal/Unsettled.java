@@ -2,9 +2,11 @@ package dev.parvi.process.journal;
 
 import com.google.protobuf.Timestamp;
 import dev.parvi.protobuf.ProcessCall;
+import dev.parvi.protobuf.ProcessInfo;
 import dev.parvi.protobuf.ProcessState;
 import dev.parvi.protobuf.UnsettledEffect;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Keeps the effects that the runs of a process have neither taken nor undone. The last turn of a run has marked their calls. */
 public final class Unsettled {
@@ -18,12 +20,24 @@ public final class Unsettled {
                 state.getCallsList().stream().filter(ProcessCall::hasUnsettled).count();
     }
 
+    /** Returns whether a parent must assume that effects of this process stand, even after its compensations or its undo. */
+    static boolean leavesEffects(ProcessState state, ProcessInfo.Status end) {
+        var hasEarlierEffects = state.getUsesCount() + EarlierUses.size(state) + state.getUseResets() > 0;
+        return countMarked(state) + state.getUnsettledTotal() > 0
+                || hasEarlierEffects && end != ProcessInfo.Status.COMPLETED
+                || Stream.concat(state.getCallsList().stream(), state.getSignalsList().stream())
+                        .anyMatch(ProcessCall::getLeavesEffects);
+    }
+
     /** Adds the effects of the run that ends. All of them stay for now, because the worker logs them from the state. */
     static void collect(ProcessState.Builder state, Timestamp time) {
         var added = state.getCallsList().stream()
                 .filter(ProcessCall::hasUnsettled)
                 .map(call -> call.getUnsettled().toBuilder()
-                        .setWhat(Calls.describe(call))
+                        .setWhat(
+                                call.getUnsettled().getWhat().isEmpty()
+                                        ? Calls.describe(call)
+                                        : call.getUnsettled().getWhat())
                         .setRun(state.getRuns() + 1)
                         .setTime(time)
                         .build())

@@ -15,6 +15,7 @@ import dev.parvi.entity.EventConsumer;
 import dev.parvi.entity.EventContext;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Retry;
+import dev.parvi.entity.RetryAfter;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.process.ProcessContext;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -272,6 +274,62 @@ final class ChangedWireIT {
         assertThat(run(new ProcessesCommand(), "wire/undo-left-out"))
                 .contains("abandoned: the undo of the step", "unsettled: the step \"charge\" with the key")
                 .doesNotContain("marker");
+    }
+
+    @Test
+    void an_abandoned_undo_that_kept_failing_reverses_nothing_and_never_runs_again() {
+        var keys = new CopyOnWriteArrayList<String>();
+        begin("undo-waits", process -> {
+            process.onFailure(() -> pay(process, "undo-waits-refund"));
+            var charge = process.startStep("charge", 1, Retry.forever(), key -> {}, done -> {
+                keys.add(done.undoKey());
+                throw new RetryAfter(Duration.ofDays(1));
+            });
+            process.first(charge);
+            if (!charge.cancel() && !charge.cancel()) charge.join();
+            Release.awaitApproval(process);
+        });
+        awaitWaitFor("undo-waits", "undo charge");
+
+        run(new ProcessesCommand(), "wire/undo-waits", "--abandon");
+        awaitWaitFor("undo-waits", "Approve");
+        assertThat(balance("undo-waits-refund")).isZero();
+        run(new ProcessesCommand(), "wire/undo-waits", "--cancel");
+
+        assertThat(end("undo-waits")).isEqualTo(ProcessInfo.Status.CANCELLED);
+        assertThat(keys).hasSize(1);
+        assertThat(run(new ProcessesCommand(), "wire/undo-waits")).containsOnlyOnce("unsettled:");
+    }
+
+    @Test
+    void an_abandoned_compensation_is_reported_and_its_parent_does_not_take_it_for_done() {
+        IN_USE.functions.put("stuck-child", process -> {
+            process.onFailure(() -> {
+                throw new StepFailed("no refund");
+            });
+            Release.awaitApproval(process);
+        });
+        begin("stuck-parent", process -> {
+            if (process.startChild(() -> WireClient.of(process).run("stuck-child", wire("a", "b", 1)))
+                    .cancel()) pay(process, "booked-again");
+        });
+        awaitWaitFor("stuck-parent", "stuck-child");
+        awaitHold("stuck-child", HoldReason.COMPENSATION_FAILED);
+
+        run(new ProcessesCommand(), "wire/stuck-child", "--abandon");
+
+        assertThat(end("stuck-parent")).isEqualTo(ProcessInfo.Status.COMPLETED);
+        assertThat(balance("booked-again")).isZero();
+        assertThat(run(new ProcessesCommand(), "wire/stuck-child"))
+                .contains("unsettled: the work behind the abandoned compensation 1");
+    }
+
+    private void awaitWaitFor(String id, String what) {
+        WireHttpClient.of(parvi, id)
+                .get()
+                .until(info -> info.getWaitsFor().contains(what))
+                .within(WAIT_MAX)
+                .send();
     }
 
     @Test

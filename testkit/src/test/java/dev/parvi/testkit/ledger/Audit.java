@@ -161,7 +161,10 @@ final class Audit {
     }
 
     private boolean mayHaveEffect(String key) {
-        return attempted.containsKey(key) && !stepOf(key).getRejects();
+        var step = stepOf(key);
+        var isRepeated =
+                step.getRepeated() || step.getAttempts() > 1 || step.getTask().getBegun() > 1;
+        return attempted.containsKey(key) && (!step.getRejects() || isRepeated);
     }
 
     private String keyOf(Books.Entry entry) {

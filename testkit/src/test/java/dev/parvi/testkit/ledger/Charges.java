@@ -94,8 +94,15 @@ record Charges(ProcessContext process, Provider provider, Books books) {
             wait.run();
             books.set(item, Belief.TAKEN);
         } catch (Rejection rejection) {
-            books.setIfOpen(item, Belief.REFUSED);
+            books.setIfOpen(item, books.entry(item).isChild() ? Belief.REFUSED : Belief.IGNORED);
             if (random.nextInt(8) == 0) throw rejection;
+            if (!books.entry(item).isChild())
+                settle(
+                        item,
+                        provider.keyOf(item),
+                        () -> process.undo(rejection),
+                        () -> process.keep(rejection),
+                        random);
         } catch (StepFailed failed) {
             if (random.nextInt(8) == 0) throw failed;
             if (!books.entry(item).isChild()) handle(item, failed, random);
@@ -104,13 +111,17 @@ record Charges(ProcessContext process, Provider provider, Books books) {
 
     private void handle(String item, StepFailed failed, RandomGenerator random) {
         books.setIfOpen(item, failed.isRefused() ? Belief.REFUSED : Belief.IGNORED);
+        settle(item, failed.key(), () -> process.undo(failed), () -> process.keep(failed), random);
+    }
+
+    private void settle(String item, String chargeKey, Runnable undo, Runnable keep, RandomGenerator random) {
         var choice = random.nextInt(3);
         if (choice == 0 && books.entry(item).hasUndo()) {
-            process.undo(failed);
+            undo.run();
             books.set(item, Belief.UNDONE);
         } else if (choice == 1) {
-            boolean stands = process.step("inquire", item, Boolean.class, key -> provider.inquire(failed.key(), item));
-            process.keep(failed);
+            boolean stands = process.step("inquire", item, Boolean.class, key -> provider.inquire(chargeKey, item));
+            keep.run();
             books.set(item, stands ? Belief.KEPT : Belief.DENIED);
         }
     }

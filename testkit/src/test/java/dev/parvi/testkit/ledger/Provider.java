@@ -54,7 +54,10 @@ final class Provider {
         if (card == Card.FLAKY && loop.chance(20)) throw new RetryAfter(Duration.ofSeconds(1));
         if (card != Card.LATE) book(item);
         else if (loop.chance(50)) loop.after(loop.below(4_000), () -> book(item));
-        if (card == Card.ABANDONED && !askedSinceRestore.add(item)) throw new StepFailed("the step gives up");
+        if (card == Card.ABANDONED && !askedSinceRestore.add(item))
+            throw item.hashCode() % 2 == 0
+                    ? new StepFailed("the step gives up")
+                    : Rejection.of(Rejection.Code.FAILED_PRECONDITION, "the step gives up");
         if (card == Card.GOOD || card == Card.FLAKY && loop.chance(50)) return item;
         throw new IOException("no answer");
     }
