@@ -205,6 +205,17 @@ final class CallJournal {
         return state.getInterventionsList().stream().anyMatch(each -> each.hasUndoOf() && each.getUndoOf() == place);
     }
 
+    /** Ends an abandoned undo after its last recorded call. Repaired code would go on, and take the later calls of the function for its own. */
+    void endAbandonedUndo() {
+        if (undoOf.isEmpty()) return;
+        var next = calls.firstUnmet();
+        for (var each : state.getInterventionsList())
+            if (each.hasUndoOf()
+                    && each.getUndoOf() == undoOf.getAsInt()
+                    && (next == null || next.getPlace() >= each.getPlace() + (next.getCancelled() ? 1 : 0)))
+                throw endPart();
+    }
+
     /** Runs an undo within the function. If an operator has abandoned it, it only repeats its recorded calls. */
     boolean inUndo(int place, BooleanSupplier code) {
         var outer = undoOf;
@@ -229,11 +240,16 @@ final class CallJournal {
     }
 
     /** Returns the answer to a marker, and records it. */
-    boolean isAfter(Kind kind, String change) {
+    boolean isAfter(String change) {
+        return isAfter(Kind.MARKER, change, false);
+    }
+
+    /** @param isNew whether the code is known to be here for the first time, although recorded calls follow */
+    boolean isAfter(Kind kind, String change, boolean isNew) {
         return markers.computeIfAbsent(change, first -> {
             var marker = call(kind, change);
             if (repeat(marker) != null) return true;
-            if (isReplaying() || !guard.guarded(() -> effects.isAfter(change))) return false;
+            if (!isNew && isReplaying() || !guard.guarded(() -> effects.isAfter(change))) return false;
             add(marker.setValue(ByteString.EMPTY));
             return true;
         });

@@ -96,6 +96,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     public CompletableFuture<CommandOutcome> ask(EntityCommand command) {
         if (lists.isInDelivery()) return lists.askInDelivery(command);
         guard.enter();
+        if (!commands.isInGroup()) journal.endAbandonedUndo();
         return commands.ask(command, false);
     }
 
@@ -104,6 +105,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
         enterOutsideOfVisits("wait for a process; use start");
         if (!command.type().isRun(command.method()))
             throw guard.misuse("a process cannot wait for the reply to a query; let a consumer send it a signal");
+        if (!commands.isInGroup()) journal.endAbandonedUndo();
         return commands.ask(command, true);
     }
 
@@ -368,7 +370,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
     @Override
     public boolean isAfter(String change) {
         enterInOrder();
-        return journal.isAfter(Kind.MARKER, change);
+        return journal.isAfter(change);
     }
 
     private void enterOutsideOfVisits(String what) {
@@ -378,6 +380,7 @@ final class FunctionContext implements ProcessContext, SignalSource, RecordedCli
 
     private void enterInOrder() {
         guard.enter();
+        journal.endAbandonedUndo();
         if (commands.isInGroup() || lists.isInDelivery())
             throw guard.misuse(
                     "the code of all and forEach can only send commands and queries; for steps, pass the tasks of startStep to all");

@@ -67,15 +67,20 @@ final class RunEffects {
                 && call.getName().startsWith(OWN_MARKER);
     }
 
-    /** An earlier release ignores a marker, and would take the other branch after a rollback. For a sleep that it does not make, it holds the process. */
+    /**
+     * Returns false if an earlier release of Parvi has passed this place. The replay must then repeat its wrong answer. That release ignores markers,
+     * and would take the other branch after a rollback. It holds the process for a sleep that it does not make, so the record is one.
+     */
     boolean isCancelCorrected(int place) {
-        return isCorrected(ProcessCall.Kind.SLEEP, "cancel " + place);
+        return journal.isAfter(
+                ProcessCall.Kind.SLEEP,
+                OWN_MARKER + "cancel " + place,
+                EarlierUses.countsInputs(state) && journal.isLive());
     }
 
-    /** Returns false if an earlier release of Parvi has passed this place. The replay must then repeat its wrong answer. */
-    private boolean isCorrected(ProcessCall.Kind kind, String subject) {
-        // Forced code leaves out recorded calls, so these do not show that it has been here.
-        return journal.isAfter(kind, OWN_MARKER + subject) || wasForced && EarlierUses.countsInputs(state);
+    /** Returns false if an earlier release has passed the failure on. Forced code leaves out recorded calls, so these do not show that. */
+    private boolean holdsForUndo(int place) {
+        return journal.isAfter(OWN_MARKER + "undo " + place) || wasForced && EarlierUses.countsInputs(state);
     }
 
     /** An abandoned undo may be half done, so its effect stays unsettled. */
@@ -116,7 +121,7 @@ final class RunEffects {
             var failure = Failures.cause(thrown);
             if (!(failure instanceof Rejection || failure instanceof StepFailed))
                 throw ofUndo(place, guard.hold(failure));
-            if (!isCorrected(ProcessCall.Kind.MARKER, "undo " + place)) throw thrown;
+            if (!holdsForUndo(place)) throw thrown;
             var hold = new Withheld(
                     HoldReason.COMPENSATION_FAILED, describeUndo(place) + " has failed: " + failure.getMessage());
             throw ofUndo(place, guard.hold(journal.blame(hold, journal.sourcesOf(failure))));

@@ -302,6 +302,30 @@ final class ChangedWireIT {
     }
 
     @Test
+    void the_repaired_code_of_an_abandoned_undo_takes_no_later_call() {
+        var isRepaired = new AtomicBoolean();
+        IN_USE.functions.put("bug-child", process -> {});
+        begin("undo-bug", process -> {
+            var child = process.startChild(() -> WireClient.of(process).run("bug-child", wire("a", "b", 1)), done -> {
+                if (!isRepaired.get()) throw new IllegalStateException("a bug");
+                pay(process, "undo-bug-refund");
+            });
+            process.first(child);
+            if (!child.cancel()) pay(process, "undo-bug-refund");
+            Release.awaitApproval(process);
+        });
+        awaitHold("undo-bug", HoldReason.CODE_FAILED);
+        run(new ProcessesCommand(), "wire/undo-bug", "--abandon");
+        awaitWaitFor("undo-bug", "Approve");
+
+        isRepaired.set(true);
+        run(new ProcessesCommand(), "wire/undo-bug", "--cancel");
+
+        assertThat(end("undo-bug")).isEqualTo(ProcessInfo.Status.CANCELLED);
+        assertThat(balance("undo-bug-refund")).isOne();
+    }
+
+    @Test
     void an_abandoned_compensation_is_reported_and_its_parent_does_not_take_it_for_done() {
         IN_USE.functions.put("stuck-child", process -> {
             process.onFailure(() -> {
