@@ -5,11 +5,14 @@ import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.entity.util.Refusals;
 import dev.parvi.metrics.NodeMetrics;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.AllDeadLetters;
@@ -53,7 +56,11 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
 
     private static final Duration REGIONS_MUST_KNOW = Duration.ofMillis(500);
 
+    /** The commands that have waited for a failed load become dead letters within this time. */
+    private static final Duration FAILURE_KEPT = Duration.ofSeconds(1);
+
     private final Deadlines attempts;
+    private final Map<EntityName, NotServing> failedLoads = new HashMap<>();
 
     private DeadLetterResponder(Deadlines attempts) {
         this.attempts = attempts;
@@ -68,6 +75,7 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
         var events = getContext().getSystem().eventStream();
         events.subscribe(getSelf(), AllDeadLetters.class);
         events.subscribe(getSelf(), UnhandledMessage.class);
+        events.subscribe(getSelf(), FailedLoad.class);
         Cluster.get(getContext().getSystem())
                 .subscribe(getSelf(), ClusterEvent.initialStateAsEvents(), MemberRemoved.class);
     }
@@ -83,6 +91,8 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
         return receiveBuilder()
                 .match(AllDeadLetters.class, this::onLost)
                 .match(UnhandledMessage.class, lost -> tell(lost.message(), lost.sender()))
+                .match(FailedLoad.class, this::onFailedLoad)
+                .match(EntityName.class, failedLoads::remove)
                 .match(MemberRemoved.class, this::onRemoved)
                 .match(Gone.class, gone -> attempts.endAll("node " + gone.address() + " is gone"))
                 .build();
@@ -137,18 +147,31 @@ final class DeadLetterResponder extends AbstractActorWithTimers {
     }
 
     private void tell(Object message, ActorRef asker) {
-        if (message instanceof EntityCommand command) asker.tell(EntityReply.to(command, MOVES), getSelf());
+        if (message instanceof EntityCommand command) asker.tell(EntityReply.to(command, refusal(command)), getSelf());
         if (message instanceof CallBatch batch)
             for (var item : batch.items())
                 if (item.message() instanceof EntityCommand command)
-                    asker.tell(inPlaceOf(item, EntityReply.to(command, MOVES)), getSelf());
+                    asker.tell(inPlaceOf(item, EntityReply.to(command, refusal(command))), getSelf());
         if (message instanceof TimedCommand delivered) {
-            if (delivered.caller() != null) delivered.caller().accept(MOVES);
-            else asker.tell(EntityReply.to(delivered.command(), MOVES), getSelf());
+            if (delivered.caller() != null) delivered.caller().accept(refusal(delivered.command()));
+            else asker.tell(EntityReply.to(delivered.command(), refusal(delivered.command())), getSelf());
         }
         if (message instanceof HeadWatch watch)
             asker.tell(new HeadWatch.Reply(watch.type(), watch.id(), watch.beyond()), getSelf());
     }
+
+    private void onFailedLoad(FailedLoad load) {
+        var why = load.cause() instanceof NotServing refusal ? ": " + shortened(refusal.reason()) : "";
+        failedLoads.put(load.entity(), new NotServing("the entity could not be read from the store" + why));
+        getTimers().startSingleTimer(load.entity(), load.entity(), FAILURE_KEPT);
+    }
+
+    private NotServing refusal(EntityCommand command) {
+        return failedLoads.getOrDefault(new EntityName(command.type().name(), command.id()), MOVES);
+    }
+
+    /** An entity publishes it before it stops. Pekko holds back its commands during the load, so it cannot answer them itself. */
+    record FailedLoad(EntityName entity, Throwable cause) {}
 
     private record Gone(String address) {}
 }

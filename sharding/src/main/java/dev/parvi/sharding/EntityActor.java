@@ -182,6 +182,11 @@ final class EntityActor<S extends Message, E extends Message> extends AbstractPe
     @Override
     public void onRecoveryFailure(Throwable cause, Option<Object> event) {
         recovery.onFailure(cause);
+        if (!recovery.isQuarantined())
+            getContext()
+                    .getSystem()
+                    .eventStream()
+                    .publish(new DeadLetterResponder.FailedLoad(new EntityName(type, id), cause));
     }
 
     // Messages

@@ -10,6 +10,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
+import dev.parvi.entity.util.EntityName;
 import dev.parvi.tasks.Deadlines;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +78,21 @@ class DeadLetterResponderTest {
                 new TimedCommand(command("a", "Add", 1, "k"), System.nanoTime(), direct::complete),
                 ActorRef.noSender());
         assertThat(direct).succeedsWithin(SOON).isSameAs(DeadLetterResponder.MOVES);
+    }
+
+    @Test
+    void a_command_that_has_waited_for_a_failed_load_gets_the_reason_of_the_store() {
+        var direct = new CompletableFuture<CommandOutcome>();
+        var waiting = new TimedCommand(command("unread", "Add", 1, "k"), System.nanoTime(), direct::complete);
+
+        SYSTEM.eventStream()
+                .publish(new DeadLetterResponder.FailedLoad(
+                        new EntityName("ledger", "unread"), new NotServing("no server answers")));
+        SYSTEM.deadLetters().tell(waiting, ActorRef.noSender());
+
+        assertThat(direct.thenApply(outcome -> ((NotServing) outcome).reason()))
+                .succeedsWithin(SOON)
+                .isEqualTo("the entity could not be read from the store: no server answers");
     }
 
     @Test
