@@ -3,6 +3,7 @@ package dev.parvi.persistence.cassandra.connection;
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.ProtocolVersion;
 import com.datastax.oss.driver.api.core.auth.AuthenticationException;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.ProgrammaticDriverConfigLoaderBuilder;
@@ -28,6 +29,8 @@ import javax.net.ssl.SSLException;
  */
 public final class CassandraConnection implements AutoCloseable {
     private static final int REQUESTS_A_CONNECTION = 4_096;
+    private static final String UNSUPPORTED =
+            "Parvi needs Apache Cassandra 4.1 or newer, and does not support ScyllaDB, Amazon Keyspaces, Cosmos DB or Astra";
 
     private final CqlSession session;
     private final String keyspace;
@@ -71,7 +74,13 @@ public final class CassandraConnection implements AutoCloseable {
         // Cassandra stores unquoted names in lower case.
         var own = List.of(keyspace.toLowerCase(Locale.ROOT));
         var config = config(settings).withStringList(DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, own);
-        return connect(url, settings, config);
+        var session = new ReopeningSession(
+                () -> connect(url, settings, config),
+                () -> List.of(settings.login().password(), settings.tls().changedMillis()));
+        if (session.getContext().getProtocolVersion().getCode() >= ProtocolVersion.V5.getCode()) return session;
+        session.close();
+        throw new UnusableStore(
+                "the server at " + url.addresses() + " lacks version 5 of Cassandra's protocol: " + UNSUPPORTED);
     }
 
     private static CqlSession connect(
@@ -79,7 +88,7 @@ public final class CassandraConnection implements AutoCloseable {
         var builder = WholeFrames.sessionBuilder()
                 .withApplicationName("parvi")
                 .withConfigLoader(config.build())
-                .addContactPoints(url.contactPoints());
+                .addContactPoints(url.resolve());
         if (!settings.login().user().isEmpty())
             builder.withAuthCredentials(
                     settings.login().user(), settings.login().password());

@@ -5,6 +5,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.parvi.entity.text.SavedText;
 import dev.parvi.persistence.SettingsSection;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -141,7 +142,22 @@ public record CassandraSettings(
     }
 
     /** The credentials. An empty user means no authentication. */
-    record Login(String user, String password) {
+    record Login(String user, String fixedPassword, String file) {
+        /** Reads the file each time, if there is one. */
+        String password() {
+            if (file.isEmpty()) return fixedPassword;
+            try {
+                return SavedText.read(Path.of(file))
+                        .lines()
+                        .findFirst()
+                        .orElse("")
+                        .strip();
+            } catch (IOException | InvalidPathException unreadable) {
+                throw new IllegalArgumentException(
+                        KEYS.path() + ".password-file cannot be read: " + unreadable, unreadable);
+            }
+        }
+
         /** Omits the password, because settings are logged. */
         @Override
         public String toString() {
@@ -151,6 +167,10 @@ public record CassandraSettings(
 
     /** The TLS settings of connections. */
     record Tls(boolean enabled, String truststore, String truststorePassword, boolean verifyHost) {
+        long changedMillis() {
+            return truststore.isEmpty() ? 0 : new File(truststore).lastModified();
+        }
+
         /** Omits the password. */
         @Override
         public String toString() {
@@ -171,15 +191,10 @@ public record CassandraSettings(
         var user = KEYS.read(config, "user", Config::getString);
         var password = KEYS.read(config, "password", Config::getString);
         var file = KEYS.read(config, "password-file", Config::getString);
-        if (file.isEmpty()) return new Login(user, password);
-        KEYS.require(password.isEmpty(), "password-file", "and password cannot both be set");
-        try {
-            return new Login(
-                    user,
-                    SavedText.read(Path.of(file)).lines().findFirst().orElse("").strip());
-        } catch (IOException | InvalidPathException unreadable) {
-            throw new IllegalArgumentException(
-                    KEYS.path() + ".password-file cannot be read: " + unreadable, unreadable);
-        }
+        KEYS.require(file.isEmpty() || password.isEmpty(), "password-file", "and password cannot both be set");
+        var login = new Login(user, password, file);
+        // Refuses a file that cannot be read.
+        var unused = login.password();
+        return login;
     }
 }

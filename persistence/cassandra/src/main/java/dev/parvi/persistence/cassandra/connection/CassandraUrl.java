@@ -1,11 +1,14 @@
 package dev.parvi.persistence.cassandra.connection;
 
 import dev.parvi.persistence.UnusableStore;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The content of a URL such as {@code cassandra://host1:9042,host2/keyspace}.
@@ -33,6 +36,21 @@ public record CassandraUrl(List<InetSocketAddress> contactPoints, String keyspac
         for (var part : shape.group(1).split(",", -1)) points.add(contactPoint(part, name));
         var keyspace = shape.group(2);
         return new CassandraUrl(List.copyOf(points), keyspace == null ? "" : keyspace);
+    }
+
+    /** Returns all addresses that the contact points have now. */
+    List<InetSocketAddress> resolve() {
+        return contactPoints.stream().flatMap(CassandraUrl::resolve).distinct().toList();
+    }
+
+    private static Stream<InetSocketAddress> resolve(InetSocketAddress point) {
+        try {
+            return Stream.of(InetAddress.getAllByName(point.getHostString()))
+                    .map(address -> new InetSocketAddress(address, point.getPort()));
+        } catch (UnknownHostException unknown) {
+            // The driver reports it, unless another contact point answers.
+            return Stream.of(InetSocketAddress.createUnresolved(point.getHostString(), point.getPort()));
+        }
     }
 
     /** Returns the contact points in readable form, resolved or not. */
