@@ -44,6 +44,7 @@ class InternalsTest {
             entry("DrillCommand", "Parvi: finds the error in the output of a node that did not start"),
             entry("EnvironmentSettings", "Spring: removes a quoted value, which may be a secret"),
             entry("FileSettings", "Typesafe Config: removes quoted text, which may be a secret"),
+            entry("Guardrails", "Cassandra: a guardrail has refused a statement"),
             entry("JwtVerifier", "Nimbus: a token has expired"),
             entry("KafkaFailures", "Kafka: explains wrong addresses and JAAS settings"),
             entry("Member", "Parvi: a fault that the simulation has injected"),

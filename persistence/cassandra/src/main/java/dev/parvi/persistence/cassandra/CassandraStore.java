@@ -47,6 +47,10 @@ import dev.parvi.persistence.cassandra.history.Snapshots;
 import dev.parvi.persistence.cassandra.history.WritePermit;
 import dev.parvi.persistence.cassandra.lists.ListCql;
 import dev.parvi.persistence.cassandra.lists.Lists;
+import dev.parvi.persistence.cassandra.ring.CompleteReads;
+import dev.parvi.persistence.cassandra.ring.RingRecords;
+import dev.parvi.persistence.cassandra.ring.RingWatch;
+import dev.parvi.persistence.cassandra.ring.SystemTables;
 import dev.parvi.persistence.cassandra.schema.CassandraSchema;
 import dev.parvi.persistence.cassandra.schema.PartitionSizes;
 import dev.parvi.persistence.cassandra.schema.RingChecks;
@@ -62,6 +66,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The event store in Cassandra. It connects the topics that the package description lists. */
 final class CassandraStore implements EventStore {
@@ -71,6 +76,7 @@ final class CassandraStore implements EventStore {
     private static final Duration WATERMARK_MAX = Duration.ofSeconds(5);
 
     private final RingRisks risks;
+    private final RingWatch ring;
     private final Requests requests;
     private final Partitions partitions;
     private final Histories histories;
@@ -95,7 +101,8 @@ final class CassandraStore implements EventStore {
             CqlSession session,
             PersistenceSettings common,
             CassandraSettings settings,
-            StoreHost host) {
+            StoreHost host,
+            RingWatch ring) {
         var cql = new Cql(session, keyspace, settings.scope());
         var feedCql = new FeedCql(session, keyspace, settings.scope());
         var watermarkCql = new WatermarkCql(session, keyspace, settings.scope());
@@ -105,7 +112,9 @@ final class CassandraStore implements EventStore {
         this.risks = new RingRisks(session, keyspace, settings.scope());
         this.host = host;
         var readers = host.readers();
-        this.requests = new Requests(session, settings, host);
+        this.ring = ring;
+        ring.start();
+        this.requests = new Requests(session, new CompleteReads(session, ring, host), settings, host);
         this.partitions = new Partitions(requests, cql, settings.liveEntitiesMax());
         var fences = new Fences(requests, cql, settings.liveEntitiesMax());
         this.snapshots = new Snapshots(name, requests, cql, partitions, common.verifySnapshots(), readers);
@@ -162,19 +171,24 @@ final class CassandraStore implements EventStore {
             PersistenceSettings common, CassandraSettings settings, UnaryOperator<CqlSession> faults, Clocks clocks) {
         var url = CassandraUrl.parse(common.store());
         var keyspace = url.keyspace().isEmpty() ? settings.keyspace() : url.keyspace();
-        var session = faults.apply(CassandraConnection.openSession(url, keyspace, settings));
+        var driver = CassandraConnection.openSession(url, keyspace, settings);
+        var session = faults.apply(driver);
         try {
             var ring = new RingChecks(session, keyspace, settings.scope());
             ring.requirePaxos();
             var schema = new CassandraSchema(session, keyspace, settings);
             if (common.autoMigrate()) schema.migrate();
-            else schema.awaitAgreement("this node again");
+
             schema.requireCurrent();
             schema.warnOfSlowLists();
             ring.requireSameVotingReplicas();
+            ring.requireReadableFeed();
             ring.warnOfRisks();
             var threads = new ThreadedHost(clocks, settings.readers());
-            var store = new CassandraStore(keyspace, session, common, settings, threads);
+            var records = new RingRecords(driver, keyspace, settings.scope());
+            var watch = new RingWatch(new SystemTables(driver, keyspace, settings.scope()), records, threads);
+            new CompleteReads(driver, watch, threads).awaitFirstRead(records);
+            var store = new CassandraStore(keyspace, session, common, settings, threads, watch);
             new PartitionSizes(session, keyspace).watch(threads.timer());
             return store;
         } catch (DriverException failure) {
@@ -319,7 +333,7 @@ final class CassandraStore implements EventStore {
 
     @Override
     public List<Risk> risks() {
-        return risks.all();
+        return Stream.concat(risks.all().stream(), ring.risk().stream()).toList();
     }
 
     @Override

@@ -3,6 +3,7 @@
  *
  * <ol>
  *   <li>{@link dev.parvi.persistence.cassandra.connection}: settings, sessions and requests.
+ *   <li>{@link dev.parvi.persistence.cassandra.ring}: reads that stay complete while servers and replication change.
  *   <li>{@link dev.parvi.persistence.cassandra.schema}: migration, and checks of the cluster.
  *   <li>{@link dev.parvi.persistence.cassandra.epochs}: the order of the change feed, and watermarks.
  *   <li>{@link dev.parvi.persistence.cassandra.history}: events and snapshots, and the protocol of appends and fencing.

@@ -6,6 +6,7 @@ import dev.parvi.persistence.PersistenceSettings;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.StoreHost;
+import dev.parvi.persistence.cassandra.ring.RingWatch;
 import java.util.function.UnaryOperator;
 
 /** Opens stores with faults or wrong clocks for the tests of other packages, which cannot see {@link CassandraStore}. */
@@ -14,8 +15,12 @@ public final class InterceptedStore {
 
     /** Opens a store without the checks of the schema and the servers. */
     public static EventStore on(
-            CqlSession session, PersistenceSettings common, CassandraSettings settings, StoreHost host) {
-        return new CassandraStore("parvi", session, common, settings, host);
+            CqlSession session,
+            PersistenceSettings common,
+            CassandraSettings settings,
+            StoreHost host,
+            RingWatch ring) {
+        return new CassandraStore("parvi", session, common, settings, host, ring);
     }
 
     public static EventStore open(

@@ -14,6 +14,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.parvi.persistence.EventLog;
 import dev.parvi.persistence.EventLog.Appended;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoreClient;
 import dev.parvi.persistence.cassandra.server.CassandraOptions;
 import dev.parvi.persistence.cassandra.server.CassandraServers;
@@ -56,10 +57,15 @@ final class TwoDatacentersIT {
         try (var servers = CassandraServers.start(3, folder, options(), progress -> {})) {
             var contact = servers.contactPoint();
             var url = "cassandra://" + contact.getHostString() + ":" + contact.getPort() + "/parvi";
+            assertThat(EventStore.migrate(OneNode.config(url + "_local")))
+                    .contains("'east': 1")
+                    .doesNotContain("west");
+            assertThat(EventStore.migrate(OneNode.config(url, "cassandra.scope = global")))
+                    .contains("'east': 1, 'west': 2");
             assertThat(append(url, 0, "auto-migrate = on")).isEqualTo(new Appended(1));
             assertThat(logged())
                     .as("nodes without a connection are not queried")
-                    .noneMatch(line -> line.contains("not checked"));
+                    .noneMatch(line -> line.contains("is unknown") || line.contains("are down"));
 
             servers.nodes().get(1).kill();
             servers.nodes().get(2).kill();

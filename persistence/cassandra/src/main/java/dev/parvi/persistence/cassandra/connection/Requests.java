@@ -23,6 +23,7 @@ import dev.parvi.persistence.EventStore.LostCursor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,16 +41,22 @@ public final class Requests implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.Requests");
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration START_PAUSE = Duration.ofMillis(250);
+    private static final String NO_ANSWER = "Cassandra does not answer";
 
     /** The number of requests for one operation at the same time. */
     private static final int PARALLEL_MAX = 64;
 
     private final CqlSession session;
+    private final Quorums quorums;
     private final StoreHost host;
     private final Breaker breaker;
     private volatile boolean isClosed;
 
-    public Requests(CqlSession session, CassandraSettings settings, StoreHost host) {
+    /** Why the circuit breaker is open. */
+    private volatile String refusal = NO_ANSWER;
+
+    public Requests(CqlSession session, Quorums quorums, CassandraSettings settings, StoreHost host) {
+        this.quorums = quorums;
         this.session = session;
         this.host = host;
         this.breaker = new Breaker(settings.breakerFailures(), settings.breakerPause());
@@ -90,10 +97,24 @@ public final class Requests implements AutoCloseable {
 
     /** Fails with {@link NotServing}, and sends nothing, while the cluster does not respond. */
     public CompletableFuture<AsyncResultSet> send(Statement<?> statement) {
+        return send(statement, false);
+    }
+
+    /** Returns all rows of a read for which every append waits. */
+    public CompletableFuture<List<Row>> sendForAppends(Statement<?> read) {
+        return send(read, true).thenCompose(first -> all(first, new ArrayList<>()));
+    }
+
+    /** Sends a conditional write, and returns whether it was applied. The read must select the columns of its condition. */
+    public CompletableFuture<Boolean> sendIf(Statement<?> read, Statement<?> write) {
+        var sent = quorums.suffice() ? send(write) : send(read).thenCompose(repaired -> send(write));
+        return sent.thenApply(Requests::isApplied);
+    }
+
+    private CompletableFuture<AsyncResultSet> send(Statement<?> statement, boolean isOfEachAppend) {
         if (isClosed) return CompletableFuture.failedFuture(new NotServing("the store is closed"));
-        if (!breaker.permits(host.nanos()))
-            return CompletableFuture.failedFuture(new NotServing("Cassandra does not answer"));
-        return note(() -> session.executeAsync(statement));
+        if (!breaker.permits(host.nanos())) return CompletableFuture.failedFuture(new NotServing(refusal));
+        return note(() -> quorums.execute(statement, isOfEachAppend));
     }
 
     /** Returns the rows of all pages. A page may contain fewer rows than requested although more rows follow. */
@@ -110,7 +131,9 @@ public final class Requests implements AutoCloseable {
 
     /** Returns the page after this one. Requires that {@link AsyncResultSet#hasMorePages} is true. */
     public CompletableFuture<AsyncResultSet> nextPage(AsyncResultSet rows) {
-        return note(rows::fetchNextPage);
+        var info = rows.getExecutionInfo();
+        var next = ((Statement<?>) info.getRequest()).copy(Objects.requireNonNull(info.getPagingState()));
+        return note(() -> quorums.execute(next, false));
     }
 
     /** Runs requests for all of these, a bounded number at a time, and returns their results in the same order. */
@@ -169,6 +192,10 @@ public final class Requests implements AutoCloseable {
         var isAnswer = failure == null
                 || RequestFailure.isAnswer(Failures.cause(failure))
                 || Failures.cause(failure) instanceof ReadFailureException;
+        if (failure != null)
+            refusal = Failures.cause(failure) instanceof NotServing known
+                    ? String.valueOf(known.getMessage())
+                    : NO_ANSWER;
         if (isAnswer) breaker.onAnswer();
         else breaker.onNoResponse(host.nanos());
     }

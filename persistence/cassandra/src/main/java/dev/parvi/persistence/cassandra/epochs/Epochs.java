@@ -1,11 +1,12 @@
 package dev.parvi.persistence.cassandra.epochs;
 
-import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
 import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.Clocks.Moment;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.connection.Requests.SingleFlight;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -78,11 +79,13 @@ public final class Epochs {
             sinceNanos = clocks.nanos().getAsLong();
         }
         var first = Math.max(from.first, Math.min(from.first + FORGOTTEN_MAX, from.current + 1 - kept));
-        return requests.send(cql.moveEpoch(from.current, first)).thenAccept(rows -> {
-            if (Requests.isApplied(rows)) forget(from.first, first);
-            // The next epoch counts from the read that finds it, so waiting for the regular read would delay the feed.
-            var unused = read();
-        });
+        return requests.sendIf(cql.findEpoch(), cql.moveEpoch(from.current, first))
+                .thenAccept(isApplied -> {
+                    if (isApplied) forget(from.first, first);
+                    // The next epoch counts from the read that finds it, so waiting for the regular read would delay
+                    // the feed.
+                    var unused = read();
+                });
     }
 
     /** Deletes announcements without waiting for the result. A crash or a failure leaves only a few rows that are never read. */
@@ -94,12 +97,12 @@ public final class Epochs {
 
     private CompletableFuture<Seen> readNow() {
         var begun = clocks.now();
-        return requests.send(cql.findEpoch()).thenApply(rows -> seen(rows, begun));
+        return requests.sendForAppends(cql.findEpoch()).thenApply(rows -> seen(rows, begun));
     }
 
-    private synchronized Seen seen(AsyncResultSet rows, Moment begun) {
-        var row = rows.one();
-        if (row == null) throw new IllegalStateException("the table feed_epoch is empty");
+    private synchronized Seen seen(List<Row> rows, Moment begun) {
+        if (rows.isEmpty()) throw new IllegalStateException("the table feed_epoch is empty");
+        var row = rows.get(0);
         var found = new Seen(row.getLong("current"), row.getLong("first"), begun);
         if (found.current > since) {
             since = found.current;

@@ -53,8 +53,7 @@ public final class ConditionalWrites {
     CompletableFuture<Boolean> agree(String entity, PartitionState tail, Statement<?> change) {
         return raise(entity, tail)
                 .thenCompose(raised -> permit.check(entity))
-                .thenCompose(permitted -> requests.send(change))
-                .thenApply(Requests::isApplied);
+                .thenCompose(permitted -> requests.sendIf(cql.findTerm(entity, tail.bucket()), change));
     }
 
     /** Returns the end of the history for a caller that will append to it. This store then owns the entity, if it has events. */
@@ -198,10 +197,18 @@ public final class ConditionalWrites {
      * the write replaces the owner whose watermark could prove that.
      */
     private CompletableFuture<Optional<PartitionState>> decide(String entity, PartitionState tail, List<Row> added) {
-        var after = after(entity, tail, added);
+        var after = tail.takenOver(!added.isEmpty(), fences.self());
         return (after.head() < tail.head() ? Futures.done() : lateAppends.beforeLoad(entity, tail))
-                .thenCompose(inFeed -> requests.send(cql.repeat(entity, tail, after, added)))
-                .thenApply(rows -> Requests.isApplied(rows) ? Optional.of(after) : Optional.empty());
+                .thenCompose(inFeed ->
+                        requests.sendIf(cql.findTerm(entity, tail.bucket()), cql.repeat(entity, tail, after, added)))
+                .thenApply(isApplied -> {
+                    if (isApplied && after.head() < tail.head())
+                        LOG.info(
+                                "{}: the append from revision {} on never reached a quorum and is discarded",
+                                entity,
+                                tail.from());
+                    return isApplied ? Optional.of(after) : Optional.empty();
+                });
     }
 
     private CompletableFuture<Void> raise(String entity, PartitionState tail) {
@@ -225,11 +232,5 @@ public final class ConditionalWrites {
                     .toList();
             return added.size() == tail.lastCount() ? added : List.of();
         });
-    }
-
-    private PartitionState after(String entity, PartitionState tail, List<Row> added) {
-        if (tail.cas().isPlain() && added.isEmpty())
-            LOG.info("{}: the append from revision {} on never reached a quorum and is discarded", entity, tail.from());
-        return tail.takenOver(!added.isEmpty(), fences.self());
     }
 }

@@ -139,7 +139,7 @@ public final class Fences {
 
     private CompletableFuture<Void> findFences() {
         var begun = clocks.now();
-        return requests.sendForAll(cql.findFences(self))
+        return requests.sendForAppends(cql.findFences(self))
                 .thenCompose(this::releaseAll)
                 .thenRun(() -> endCheck(begun));
     }

@@ -77,8 +77,8 @@
  *
  * <p>Clocks do not order events. One duration matters: a fence is written once, and can be lost with a server that fails permanently. An
  * owner therefore gives up all its entities if it has not checked for fences for a time that is shorter than the replacement of a server
- * takes ({@code Fences}). Beyond that, the store relies on what Cassandra requires of its operators: a repair after a server was replaced,
- * and commit logs that are synced before an acknowledgement.
+ * takes ({@code Fences}). Beyond that, the store relies on {@linkplain dev.parvi.persistence.cassandra.ring reads that find each write at a quorum},
+ * and on commit logs that are synced before an acknowledgement.
  *
  * <h2>The change feed and snapshots</h2>
  *

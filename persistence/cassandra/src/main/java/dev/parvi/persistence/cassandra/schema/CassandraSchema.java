@@ -10,12 +10,14 @@ import com.datastax.oss.driver.api.core.metadata.NodeState;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import dev.parvi.persistence.cassandra.connection.Requests;
+import dev.parvi.persistence.cassandra.ring.RingRecords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -87,11 +89,19 @@ public final class CassandraSchema {
      * process may run it at a time.
      */
     public String migrate() {
-        createKeyspace();
+        var replication = createKeyspace();
+        return migrateTables()
+                + replication
+                        .map(chosen -> "; it was created with the replication " + chosen)
+                        .orElse("");
+    }
+
+    private String migrateTables() {
         var from = version().orElse(0);
         refuseNewer(from);
         for (var next = from + 1; next <= VERSION; next++) {
             for (var statement : END_OF_STATEMENT.splitAsStream(script(next)).toList()) change(statement);
+            if (next == 1) Requests.execute(session, RingRecords.markAsNew(keyspace));
             meta.moveVersion(next);
         }
         var isAltered = !compactsEntries();
@@ -130,14 +140,20 @@ public final class CassandraSchema {
                             + WIDE_INDEXES + ": use the release that wrote it, or a newer one");
     }
 
-    private void createKeyspace() {
-        if (session.getMetadata().getKeyspace(keyspace).isPresent()) return;
-        change("CREATE KEYSPACE IF NOT EXISTS " + keyspace + " WITH replication = " + replication());
+    /** Returns the replication if the keyspace is new. */
+    private Optional<String> createKeyspace() {
+        if (session.getMetadata().getKeyspace(keyspace).isPresent()) return Optional.empty();
+        var replication = replication();
+        change("CREATE KEYSPACE IF NOT EXISTS " + keyspace + " WITH replication = " + replication);
+        return Optional.of(replication);
     }
 
+    /** Other datacenters get a copy only if the scope names them. */
     private String replication() {
         var nodes = new TreeMap<>(session.getMetadata().getNodes().values().stream()
                 .filter(node -> node.getDatacenter() != null)
+                .filter(node -> settings.scope() == CassandraSettings.Scope.GLOBAL
+                        || node.getDistance() != NodeDistance.IGNORED)
                 .collect(Collectors.groupingBy(node -> String.valueOf(node.getDatacenter()), Collectors.counting())));
         return nodes.entrySet().stream()
                 .map(each -> "'" + each.getKey() + "': " + replicas(each.getValue()))
@@ -163,17 +179,18 @@ public final class CassandraSchema {
                 : SimpleStatement.newInstance(withTableId(statement)).setKeyspace(keyspace);
         // Schema changes take longer than the requests for which the configured time limit is intended.
         Requests.execute(session, change.setTimeout(AGREEMENT_TIMEOUT));
-        awaitAgreement("parvi store migrate again");
+        awaitAgreement();
     }
 
     /** Throws {@link UnusableStore} unless all live nodes soon have the same schema. */
-    public void awaitAgreement(String next) {
+    void awaitAgreement() {
         var end = System.nanoTime() + AGREEMENT_TIMEOUT.toNanos();
         var versions = versions();
         while (versions.values().stream().distinct().count() > 1) {
             if (System.nanoTime() - end > 0)
-                throw new UnusableStore("the nodes of Cassandra do not agree on the schema, " + keyspace + " included ("
-                        + versions + "): check nodetool describecluster, repair the cluster, then run " + next);
+                throw new UnusableStore(
+                        "the nodes of Cassandra do not agree on the schema, " + keyspace + " included (" + versions
+                                + "): check nodetool describecluster, repair the cluster, then run parvi store migrate again");
             LockSupport.parkNanos(AGREEMENT_POLL_INTERVAL.toNanos());
             versions = versions();
         }

@@ -3,6 +3,7 @@ package dev.parvi.persistence.cassandra.schema;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings.Scope;
 import dev.parvi.persistence.cassandra.connection.Requests;
@@ -10,6 +11,7 @@ import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,8 @@ final class MetaTable {
         var found = Requests.repeat(
                 () -> {
                     var row = session.execute(query).one();
+                    // New replicas have no version yet, and a migration from 0 would reset the epoch of the feed.
+                    if (row == null) row = fromAll(VERSION);
                     return row == null ? "" : String.valueOf(row.getString("value"));
                 },
                 failure -> findHere(VERSION, expected, failure));
@@ -55,6 +59,12 @@ final class MetaTable {
 
     /** Returns the value of this property. Sets it to {@code ours} if it had none. */
     String establish(String name, String ours) {
+        try {
+            var stored = fromAll(name);
+            if (stored != null) return String.valueOf(stored.getString("value"));
+        } catch (DriverException incomplete) {
+            LOG.debug("only a quorum decides {}", name, incomplete);
+        }
         var insert = SimpleStatement.newInstance(
                         "INSERT INTO " + table + "(name, value) VALUES (?, ?) IF NOT EXISTS", name, ours)
                 .setConsistencyLevel(ConsistencyLevel.QUORUM)
@@ -89,6 +99,11 @@ final class MetaTable {
                 name,
                 found);
         return Optional.of(found);
+    }
+
+    private @Nullable Row fromAll(String name) {
+        return session.execute(find(name).setConsistencyLevel(ConsistencyLevel.ALL))
+                .one();
     }
 
     private SimpleStatement find(String name) {

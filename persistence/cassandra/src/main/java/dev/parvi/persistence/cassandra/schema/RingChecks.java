@@ -2,11 +2,8 @@ package dev.parvi.persistence.cassandra.schema;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.metadata.Node;
-import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
-import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import dev.parvi.persistence.UnusableStore;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import java.util.ArrayList;
@@ -20,7 +17,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RingChecks {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.RingChecks");
-    private static final String PAXOS = "v2";
 
     private final CqlSession session;
     private final String keyspace;
@@ -38,11 +34,21 @@ public final class RingChecks {
      */
     public void requirePaxos() {
         for (var node : nodes(session)) {
-            var variant = setting(node, "paxos_variant", PAXOS);
-            if (!variant.equals(PAXOS))
-                throw new UnusableStore("Cassandra's node " + node.getEndPoint() + " has paxos_variant: " + variant
-                        + " in cassandra.yaml; appends need " + PAXOS + " on every node");
+            try {
+                var wrong = new RingRisks(session, keyspace, scope).wrongPaxos(node);
+                if (wrong.isPresent()) throw new UnusableStore(wrong.get());
+            } catch (DriverException unknown) {
+                LOG.debug("the variant of Paxos at {} is reported as a risk", node.getEndPoint(), unknown);
+            }
         }
+    }
+
+    /** Refuses a guardrail under which consumers and backups would never get an event from the feed. */
+    public void requireReadableFeed() {
+        var violation = new Guardrails(session, keyspace).againstFeed();
+        if (violation.isPresent())
+            throw new UnusableStore(
+                    "Cassandra refuses the reads of the change feed, see docs/cassandra.md: " + violation.get());
     }
 
     /**
@@ -61,7 +67,7 @@ public final class RingChecks {
     /** Logs settings that could lose acknowledged events although the store works correctly. Operators decide about them. */
     public void warnOfRisks() {
         var ring = new RingRisks(session, keyspace, scope);
-        var risks = new ArrayList<>(ring.commitLogs());
+        var risks = new ArrayList<>(ring.ofSettings());
         if (ring.replicas() < nodes(session).size()) risks.add(ring.replication());
         for (var risk : risks) if (!risk.getRemedy().isEmpty()) LOG.warn("{}. {}", risk.getWhat(), risk.getRemedy());
     }
@@ -80,22 +86,5 @@ public final class RingChecks {
                 .map(node -> "datacenter " + node.getDatacenter())
                 .findFirst()
                 .orElseThrow(() -> new UnusableStore("no node of Cassandra is in the datacenter of this node"));
-    }
-
-    /** Returns a node's value of a setting, or {@code unknown} if the node does not respond or denies access. */
-    private String setting(Node node, String name, String unknown) {
-        var query = SimpleStatement.newInstance("SELECT value FROM system_views.settings WHERE name = ?", name)
-                .setNode(node);
-        try {
-            var row = session.execute(query).one();
-            return row == null ? "unknown to it" : String.valueOf(row.getString("value"));
-        } catch (InvalidQueryException tooOld) {
-            return "unknown to it";
-        } catch (UnauthorizedException hidden) {
-            LOG.warn("{} of {} cannot be checked: {}", name, node.getEndPoint(), hidden.getMessage());
-        } catch (DriverException away) {
-            LOG.warn("{} of {} is not checked, it does not answer: {}", name, node.getEndPoint(), away.toString());
-        }
-        return unknown;
     }
 }

@@ -1,6 +1,7 @@
 package dev.parvi.persistence.cassandra.schema;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -32,9 +33,9 @@ public final class RingRisks {
     }
 
     public List<Risk> all() {
-        var risks = new ArrayList<>(commitLogs());
+        var risks = new ArrayList<>(ofSettings());
         risks.add(replication());
-        for (var node : RingChecks.nodes(session)) ask("the clock of " + node.getEndPoint(), risks, () -> clock(node));
+        for (var node : connected()) ask("the clock of " + node.getEndPoint(), risks, () -> clock(node));
         if (scope == CassandraSettings.Scope.GLOBAL
                 && session.getMetadata().getNodes().size()
                         > RingChecks.nodes(session).size())
@@ -56,10 +57,76 @@ public final class RingRisks {
         }
     }
 
-    List<Risk> commitLogs() {
+    /** Returns the risks that a node also logs at its start. */
+    List<Risk> ofSettings() {
+        var risks = new ArrayList<>(commitLogs());
+        risks.addAll(new Guardrails(session, keyspace).risks());
+        risks.add(paxos());
+        risks.add(connections());
+        readRepair().ifPresent(risks::add);
+        return risks;
+    }
+
+    private List<Node> connected() {
+        return RingChecks.nodes(session).stream()
+                .filter(node -> node.getOpenConnections() > 0)
+                .toList();
+    }
+
+    private Risk connections() {
+        var connected = connected();
+        var down = RingChecks.nodes(session).stream()
+                .filter(node -> !connected.contains(node))
+                .map(Node::getEndPoint)
+                .toList();
+        return down.isEmpty()
+                ? RiskKind.SERVER_DOWN.absent("all servers of Cassandra are connected")
+                : RiskKind.SERVER_DOWN.found(
+                        "these servers of Cassandra are down, or refuse connections: " + down,
+                        "Start or replace them. If they run, check the password, and that each certificate has the name of its own server.");
+    }
+
+    private Risk paxos() {
+        for (var node : connected()) {
+            try {
+                var wrong = wrongPaxos(node);
+                if (wrong.isPresent())
+                    return RiskKind.PAXOS.found(wrong.get(), "Set paxos_variant: v2. Until then, no node starts.");
+            } catch (DriverException unknown) {
+                return RiskKind.PAXOS.found(
+                        "paxos_variant of " + node.getEndPoint() + " is unknown, and appends need v2 ("
+                                + unknown.getMessage() + ")",
+                        "Set it on every server, and then grant SELECT on system_views.settings.");
+            }
+        }
+        return RiskKind.PAXOS.absent("the connected servers use Paxos v2");
+    }
+
+    /** Returns a sentence unless the server has the right variant. */
+    Optional<String> wrongPaxos(Node node) {
+        var variant = first("SELECT value FROM system_views.settings WHERE name = 'paxos_variant'", node)
+                .map(row -> row.getString(0))
+                .orElse("unknown to it");
+        return variant.equals("v2")
+                ? Optional.empty()
+                : Optional.of("Cassandra's node " + node.getEndPoint() + " has paxos_variant: " + variant
+                        + " in cassandra.yaml; appends need v2 on every node");
+    }
+
+    /** Readers show an event only after their read has copied it to a quorum. */
+    private Optional<Risk> readRepair() {
+        return session.getMetadata().getKeyspace(keyspace).stream()
+                .flatMap(found -> found.getTables().values().stream())
+                .filter(table -> "NONE".equals(table.getOptions().get(CqlIdentifier.fromCql("read_repair"))))
+                .findAny()
+                .map(table -> RiskKind.NO_REPAIR.found(
+                        "the table " + table.getName() + " has no read repair: events that were shown can be lost",
+                        "Alter it WITH read_repair = 'BLOCKING'."));
+    }
+
+    private List<Risk> commitLogs() {
         var risks = new ArrayList<Risk>();
-        for (var node : RingChecks.nodes(session))
-            ask("commitlog_sync of " + node.getEndPoint(), risks, () -> commitLog(node));
+        for (var node : connected()) ask("commitlog_sync of " + node.getEndPoint(), risks, () -> commitLog(node));
         if (!session.getMetadata().getKeyspace(keyspace).stream().allMatch(KeyspaceMetadata::isDurableWrites))
             risks.add(RiskKind.UNSYNCED_COMMITS.found(
                     "the keyspace " + keyspace
@@ -122,7 +189,7 @@ public final class RingRisks {
                 : RiskKind.SINGLE_COPY.found(
                         "the keyspace " + keyspace + " has " + replicas + " replicas on " + servers
                                 + " servers: the loss of one server stops the service, or loses acknowledged commands",
-                        "Use three servers and three replicas, and repair after the change.");
+                        "Use three servers. Then add one replica at a time, with a full repair after each, as docs/cassandra.md describes.");
     }
 
     /** A replica that has missed a deletion brings the data back once the others have dropped its tombstone. */

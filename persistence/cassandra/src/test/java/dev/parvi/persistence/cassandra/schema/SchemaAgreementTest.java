@@ -37,7 +37,7 @@ final class SchemaAgreementTest {
     @Test
     void a_node_with_an_old_schema_or_without_an_answer_is_waited_for() {
         var settings = CassandraSettings.from(OneNode.config("cassandra://127.0.0.1/any"));
-        new CassandraSchema(session(), "any", settings).awaitAgreement("again");
+        new CassandraSchema(session(), "any", settings).awaitAgreement();
         assertThat(lateAnswers).isEmpty();
     }
 

@@ -58,7 +58,7 @@ final class SchemaDisagreementIT {
             var outcome = outcomeOf(url);
             assertThat(outcome)
                     .matches(".*went from schema version 0 to " + CassandraSchema.VERSION
-                            + "|the nodes of Cassandra do not agree on the schema.*" + "127.0.0.3.*=no answer.*");
+                            + ".*|the nodes of Cassandra do not agree on the schema.*" + "127.0.0.3.*=no answer.*");
         } finally {
             node.thaw();
         }

@@ -16,13 +16,24 @@ public enum Flaw {
     END_BEFORE_OPEN_EPOCHS,
 
     /** Each owner seems to be of a release that stored none. */
-    NO_WATERMARKS;
+    NO_WATERMARKS,
+
+    /** Reads always trust a quorum. */
+    UNSEEN_RING_CHANGES,
+
+    /** Reads trust a quorum until the next regular look at the ring. */
+    LATE_RING_CHANGES;
 
     public SimulatedRing ring(EventLoop loop) {
-        var ring = new SimulatedRing(loop);
+        return applyTo(new SimulatedRing(loop));
+    }
+
+    SimulatedRing applyTo(SimulatedRing ring) {
+        if (this == UNSEEN_RING_CHANGES) ring.servers().lag(Integer.MAX_VALUE);
+        if (this == LATE_RING_CHANGES) ring.servers().lag(5_000);
         ring.drop(write -> switch (this) {
             case NO_FENCES -> write.kind().text.contains("fence(owner, taker, number, entities)");
-            case NO_WATERMARKS -> write.kind().table.name().equals("meta");
+            case NO_WATERMARKS -> write.kind().text.startsWith("UPDATE parvi.meta");
             case NO_ANNOUNCEMENT_OF_LATE_FIRST_APPENDS -> announcesStoredFirstAppend(write, ring);
             default -> false;
         });

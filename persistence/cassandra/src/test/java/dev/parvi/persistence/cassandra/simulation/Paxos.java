@@ -1,7 +1,10 @@
 package dev.parvi.persistence.cassandra.simulation;
 
 import dev.parvi.testkit.simulation.EventLoop;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,11 @@ final class Paxos {
     /** The last decided write. It may not have reached any replica yet. */
     private @Nullable PartitionData decided;
 
+    /** The replicas that know of that decision. A quorum without any of them has only its data. */
+    private final Set<Replica> witnesses = new HashSet<>();
+
+    private boolean isCommitted;
+
     /** A write that a minority has accepted. The next operation completes it, or supersedes it for good. */
     private @Nullable PartitionData proposed;
 
@@ -34,10 +42,27 @@ final class Paxos {
         var quorum = ring.quorum();
         if (quorum.isEmpty()) return quorum;
         ballot = Math.max(ballot + 1, loop.millis() * 1_000);
-        if (proposed != null && loop.chance(50)) decided = proposed;
+        if (proposed != null && loop.chance(50)) decide(proposed, quorum);
         proposed = null;
-        if (decided != null) for (var replica : quorum) replica.apply(table, partition, decided);
+        if (!Collections.disjoint(witnesses, quorum)) commit(quorum);
         return quorum;
+    }
+
+    void finish(List<Replica> quorum) {
+        if (decided != null && !isCommitted) commit(quorum);
+    }
+
+    private void decide(PartitionData mutation, List<Replica> quorum) {
+        decided = mutation;
+        isCommitted = false;
+        witnesses.clear();
+        witnesses.addAll(quorum);
+    }
+
+    private void commit(List<Replica> quorum) {
+        for (var replica : quorum) replica.apply(table, partition, decided);
+        witnesses.addAll(quorum);
+        isCommitted = true;
     }
 
     void write(List<RingRequest> batch, Consumer<Boolean> onApplied) {
@@ -62,7 +87,10 @@ final class Paxos {
             proposed = mutation;
             return;
         }
-        decided = mutation;
-        ring.replicate(table, partition, mutation, () -> onApplied.accept(true));
+        decide(mutation, ring.quorum());
+        ring.replicate(table, partition, mutation, () -> {
+            if (decided == mutation) isCommitted = true;
+            onApplied.accept(true);
+        });
     }
 }

@@ -11,6 +11,7 @@ final class Replica {
     private final Map<String, Map<RowKey, PartitionData>> tables = new TreeMap<>();
     private final List<Runnable> hints = new ArrayList<>();
     private boolean isUp = true;
+    private boolean isLost;
 
     Map<RowKey, PartitionData> partitions(String table) {
         return tables.computeIfAbsent(table, first -> new LinkedHashMap<>());
@@ -27,7 +28,11 @@ final class Replica {
     }
 
     boolean isUp() {
-        return isUp;
+        return isUp && !isLost;
+    }
+
+    void lose() {
+        isLost = true;
     }
 
     void stop() {

@@ -25,7 +25,7 @@ final class RingCostsTest {
 
         for (var n = 0; n < 100; n++) assertThat(get(store.recover("a/" + n))).isEqualTo(2);
 
-        assertThat(count("FROM parvi.meta")).isOne();
+        assertThat(count("name, value FROM parvi.meta")).isOne();
         assertThat(count("parvi.feed_mark")).isZero();
         assertThat(count("parvi.event") + count("number, entities")).isEqualTo(100 * 5);
     }
@@ -44,7 +44,10 @@ final class RingCostsTest {
         assertThat(epochs).isEqualTo(Epochs.OPEN + 1);
         assertThat(count("UPDATE parvi.meta")).isEqualTo(nodes * epochs);
         ring.countsByPartition().forEach((partition, statements) -> {
-            if (partition.table().equals("meta")) assertThat(statements).isEqualTo(epochs);
+            if (!partition.table().equals("meta")) return;
+            // Each node reads the record of the ring every five seconds.
+            if (partition.key().parts().contains("ring")) assertThat(statements).isLessThanOrEqualTo((nodes + 1) * 14L);
+            else assertThat(statements).isEqualTo(epochs);
         });
     }
 

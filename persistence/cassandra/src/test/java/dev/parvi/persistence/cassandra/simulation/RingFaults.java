@@ -11,7 +11,7 @@ public final class RingFaults {
     private final EventLoop loop;
     private final int lostPermille;
     private final int latePermille;
-    private final int missedPermille;
+    private int missedPermille;
     private final int stalledPermille;
     private BooleanSupplier isActive = () -> false;
     private long busyUntil;
@@ -26,6 +26,10 @@ public final class RingFaults {
 
     public void happenWhile(BooleanSupplier condition) {
         isActive = condition;
+    }
+
+    void missOften() {
+        missedPermille = 800;
     }
 
     /** Returns when the last late message arrives. */

@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -172,9 +171,11 @@ final class RingRead {
     }
 
     /** Like Cassandra, offers a further page after a full one, even if that will be empty. */
-    Optional<RingRead> next() {
-        return rows.size() == pageSize() && rows.size() < limit
-                ? Optional.of(new RingRead(request, limit - rows.size(), last))
-                : Optional.empty();
+    boolean hasNext() {
+        return rows.size() == pageSize() && rows.size() < limit;
+    }
+
+    RingRead next(RingRequest continued) {
+        return new RingRead(continued, limit - rows.size(), last);
     }
 }

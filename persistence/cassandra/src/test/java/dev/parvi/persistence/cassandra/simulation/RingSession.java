@@ -10,16 +10,22 @@ import com.datastax.oss.driver.api.core.cql.ColumnDefinitions;
 import com.datastax.oss.driver.api.core.cql.ExecutionInfo;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import com.datastax.oss.driver.internal.core.cql.DefaultColumnDefinitions;
 import dev.parvi.testkit.simulation.EventLoop;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The driver of one process. A request that has timed out may have been executed, may be executed later, or never. */
 final class RingSession {
@@ -28,12 +34,20 @@ final class RingSession {
     private static final DriverException TIMEOUT = new DriverTimeoutException("the simulated ring did not answer");
     private static final DriverException UNAVAILABLE = new NoNodeAvailableException();
 
+    /** Stands for any server. */
+    static final Node COORDINATOR = stub(Node.class, Map.of("hashCode", 0));
+
+    private static final DriverException NOT_ALL = new UnavailableException(COORDINATOR, ConsistencyLevel.ALL, 3, 2);
+
     private final SimulatedRing ring;
     private final RingFaults faults;
     private final EventLoop loop;
     private final RingClient client;
     private final Duration timeout;
     private long timestamp;
+
+    /** The reads that have a further page. A paging state is an index into it. */
+    private final List<RingRead> paged = new ArrayList<>();
 
     RingSession(SimulatedRing ring, RingClient client, Duration timeout) {
         this.ring = ring;
@@ -57,9 +71,14 @@ final class RingSession {
 
     private CompletableFuture<AsyncResultSet> execute(Statement<?> statement) {
         var level = statement.getConsistencyLevel();
-        if (level != ConsistencyLevel.LOCAL_QUORUM && level != ConsistencyLevel.LOCAL_SERIAL)
-            loop.fail("the simulated ring has no consistency level " + level);
+        if (level != ConsistencyLevel.LOCAL_QUORUM
+                && level != ConsistencyLevel.LOCAL_SERIAL
+                && level != ConsistencyLevel.ALL) loop.fail("the simulated ring has no consistency level " + level);
         var batch = RingRequest.allOf(statement);
+        if (level == ConsistencyLevel.ALL && ring.all().isEmpty())
+            return ask(() -> NOT_ALL).thenCompose(CompletableFuture::failedFuture);
+        var page = statement.getPagingState();
+        if (page != null) return read(paged.get(page.getInt(0)).next(batch.get(0)));
         return batch.get(0).kind().verb.equals("SELECT")
                 ? read(new RingRead(batch.get(0)))
                 : write(batch, Boolean.TRUE.equals(statement.isIdempotent()));
@@ -73,10 +92,7 @@ final class RingSession {
                 answer -> ring.read(
                         read,
                         () -> answer.accept(new Result(
-                                read.request().kind().prepared.getResultSetDefinitions(),
-                                read.rows(),
-                                true,
-                                read.next()))));
+                                read.request().kind().prepared.getResultSetDefinitions(), read.rows(), true, read))));
     }
 
     private CompletableFuture<AsyncResultSet> write(List<RingRequest> batch, boolean isIdempotent) {
@@ -89,15 +105,24 @@ final class RingSession {
         if (isIdempotent && faults.loses()) loop.after(faults.longDelay(), () -> ring.write(batch, time, unused -> {}));
         return send(stalls ? faults.stall() : faults.delay(), answer -> {
             loop.trace(() -> "  from " + client + ": " + batch.get(0));
-            ring.write(
-                    batch,
-                    time,
-                    isApplied -> answer.accept(new Result(APPLIED, List.of(), isApplied, Optional.empty())));
+            ring.write(batch, time, isApplied -> answer.accept(new Result(APPLIED, List.of(), isApplied, null)));
         });
     }
 
-    private CompletableFuture<AsyncResultSet> send(long delay, Consumer<Consumer<AsyncResultSet>> execution) {
-        var answer = new CompletableFuture<AsyncResultSet>();
+    /** Reads what a single server knows. */
+    <T> CompletableFuture<T> ask(Supplier<T> question) {
+        return send(faults.delay(), answer -> answer.accept(question.get()));
+    }
+
+    private static <T> T stub(Class<T> type, Map<String, Object> results) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> results.get(method.getName())));
+    }
+
+    private <T> CompletableFuture<T> send(long delay, Consumer<Consumer<T>> execution) {
+        var answer = new CompletableFuture<T>();
         if (ring.quorum().isEmpty() && loop.chance(80)) {
             client.after(1, () -> answer.completeExceptionally(UNAVAILABLE));
             return answer;
@@ -122,14 +147,14 @@ final class RingSession {
         private final int size;
         private final ListIterator<Row> rows;
         private final boolean isApplied;
-        private final Optional<RingRead> next;
+        private final @Nullable RingRead read;
 
-        Result(ColumnDefinitions columns, List<Row> rows, boolean isApplied, Optional<RingRead> next) {
+        Result(ColumnDefinitions columns, List<Row> rows, boolean isApplied, @Nullable RingRead read) {
             this.columns = columns;
             this.size = rows.size();
             this.rows = rows.listIterator();
             this.isApplied = isApplied;
-            this.next = next;
+            this.read = read;
         }
 
         @Override
@@ -139,7 +164,17 @@ final class RingSession {
 
         @Override
         public ExecutionInfo getExecutionInfo() {
-            throw new UnsupportedOperationException();
+            var page = ByteBuffer.allocate(Integer.BYTES).putInt(0, paged.size());
+            if (hasMorePages()) paged.add(read);
+            return stub(
+                    ExecutionInfo.class,
+                    Map.of(
+                            "getCoordinator",
+                            COORDINATOR,
+                            "getRequest",
+                            read.request().statement(),
+                            "getPagingState",
+                            page));
         }
 
         @Override
@@ -154,12 +189,12 @@ final class RingSession {
 
         @Override
         public boolean hasMorePages() {
-            return next.isPresent();
+            return read != null && read.hasNext();
         }
 
         @Override
         public CompletionStage<AsyncResultSet> fetchNextPage() {
-            return read(next.orElseThrow());
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -11,6 +11,8 @@ import dev.parvi.persistence.cassandra.InterceptedStore;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.StoreHost;
+import dev.parvi.persistence.cassandra.ring.RingRecords;
+import dev.parvi.persistence.cassandra.ring.RingWatch;
 import dev.parvi.testkit.simulation.EventLoop;
 import java.time.Duration;
 import java.util.Map;
@@ -54,8 +56,13 @@ public final class RingStores {
     }
 
     EventStore open(SimulatedRing ring, RingClient client, UnaryOperator<CqlSession> faults) {
-        var session = faults.apply(new RingSession(ring, client, settings.requestTimeout()).asDriver());
-        return InterceptedStore.on(session, common, settings, new Host(ring, client));
+        var session = new RingSession(ring, client, settings.requestTimeout());
+        var host = new Host(ring, client);
+        var watch = new RingWatch(
+                new SimulatedSource(ring.servers(), session),
+                new RingRecords(session.asDriver(), "parvi", settings.scope()),
+                host);
+        return InterceptedStore.on(faults.apply(session.asDriver()), common, settings, host, watch);
     }
 
     /** Returns whether faults explain the failure. The store reports its own bugs as {@link NotServing} too, with their cause. */

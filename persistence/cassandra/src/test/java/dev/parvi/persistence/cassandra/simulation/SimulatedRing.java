@@ -1,11 +1,13 @@
 package dev.parvi.persistence.cassandra.simulation;
 
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.persistence.cassandra.history.Histories;
 import dev.parvi.testkit.simulation.EventLoop;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,14 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Three servers with one keyspace. A request that cannot be completed gets no answer. */
+/** Servers with one keyspace. A request that cannot be completed gets no answer. */
 public final class SimulatedRing {
-    private static final int QUORUM = 2;
 
     private final EventLoop loop;
     private final RingFaults faults;
-    private final List<Replica> replicas = List.of(new Replica(), new Replica(), new Replica());
-    private final Map<Partition, Paxos> transactions = new HashMap<>();
+    private final RingServers servers;
+    private final Map<Partition, Paxos> transactions = new LinkedHashMap<>();
     private final Map<String, Long> countsByKind = new HashMap<>();
     private final Map<Partition, Long> countsByPartition = new HashMap<>();
     private Predicate<RingRequest> isDropped = request -> false;
@@ -30,11 +31,30 @@ public final class SimulatedRing {
     record Partition(String table, RowKey key) {}
 
     public SimulatedRing(EventLoop loop) {
+        this(loop, 3, 3);
+    }
+
+    SimulatedRing(EventLoop loop, int serverCount, int replicas) {
+        this.servers = new RingServers(loop, serverCount, replicas);
         this.loop = loop;
         this.faults = new RingFaults(loop);
-        var first = request("INSERT INTO parvi.feed_epoch(feed, current, first) VALUES (0, 1, 1)");
-        for (var replica : replicas)
-            replica.apply("feed_epoch", first.partitions().get(0), RingRequest.mutationOf(List.of(first), 1));
+        migrate(request("INSERT INTO parvi.feed_epoch(feed, current, first) VALUES (0, 1, 1)"));
+        migrate(request("INSERT INTO parvi.meta(name, value) VALUES (?, ?)", "ring", "new"));
+    }
+
+    private void migrate(RingRequest write) {
+        for (var replica : servers.replicas())
+            replica.apply(
+                    write.kind().table.name(), write.partitions().get(0), RingRequest.mutationOf(List.of(write), 1));
+    }
+
+    RingServers servers() {
+        return servers;
+    }
+
+    /** Cassandra does so before a server takes the place of another. */
+    void finishTransactions(List<Replica> survivors) {
+        transactions.values().forEach(paxos -> paxos.finish(survivors));
     }
 
     public RingFaults faults() {
@@ -75,6 +95,7 @@ public final class SimulatedRing {
 
     /** Stops a server for a while, runs a repair, or drops the tombstones that the store has declared short-lived. */
     public void disturb() {
+        var replicas = servers.replicas();
         var replica = loop.oneOf(replicas);
         switch (loop.below(4)) {
             case 0 -> {
@@ -97,10 +118,22 @@ public final class SimulatedRing {
 
     /** Returns any quorum, or no replica if too few are up. */
     List<Replica> quorum() {
-        var up = new ArrayList<>(replicas);
+        return any(quorumSize());
+    }
+
+    List<Replica> all() {
+        return any(servers.replicas().size());
+    }
+
+    private int quorumSize() {
+        return servers.replicas().size() / 2 + 1;
+    }
+
+    private List<Replica> any(int count) {
+        var up = new ArrayList<>(servers.replicas());
         up.removeIf(replica -> !replica.isUp());
-        while (up.size() > QUORUM) up.remove(loop.below(up.size()));
-        return up.size() == QUORUM ? up : List.of();
+        while (up.size() > count) up.remove(loop.below(up.size()));
+        return up.size() == count ? up : List.of();
     }
 
     /** @param onDone gets whether the condition held, if there is one */
@@ -119,12 +152,14 @@ public final class SimulatedRing {
 
     /** A write reaches each replica at any time, or never. */
     void replicate(String table, RowKey partition, PartitionData mutation, Runnable onQuorum) {
-        var onStored = afterCalls(QUORUM, () -> {
+        var replicas = servers.replicas();
+        var onStored = afterCalls(quorumSize(), () -> {
             onQuorum.run();
             if (table.equals("feed_epoch")) onEpoch.run();
         });
-        var missing =
-                table.equals("event") && faults.hitsAppend() && loop.chance(50) ? 2 : faults.missesReplica() ? 1 : 0;
+        var missing = table.equals("event") && faults.hitsAppend() && loop.chance(50)
+                ? 2
+                : faults.missesReplica() ? replicas.size() - quorumSize() : 0;
         var start = loop.below(replicas.size());
         for (var n = 0; n < replicas.size(); n++) {
             var replica = replicas.get((start + n) % replicas.size());
@@ -147,18 +182,19 @@ public final class SimulatedRing {
     void read(RingRead read, Runnable onDone) {
         var request = read.request();
         count(request);
-        var isSerial = request.statement().getConsistencyLevel().isSerial();
-        var quorum = isSerial ? paxos(request).prepare() : quorum();
+        var level = request.statement().getConsistencyLevel();
+        var isSerial = level.isSerial();
+        var quorum = isSerial ? paxos(request).prepare() : level == ConsistencyLevel.ALL ? all() : quorum();
         if (quorum.isEmpty()) return;
         read.ask(quorum.get(0));
         if (isSerial) {
-            read.ask(quorum.get(1));
+            quorum.stream().skip(1).forEach(read::ask);
             read.resolve();
             onDone.run();
             return;
         }
         loop.after(faults.delay(), () -> {
-            read.ask(quorum.get(1));
+            quorum.stream().skip(1).forEach(read::ask);
             var repairs = read.resolve();
             var onRepaired = afterCalls(repairs.size(), onDone);
             for (var repair : repairs)
@@ -176,7 +212,7 @@ public final class SimulatedRing {
     /** Reads what all replicas have together, at once and without a repair. */
     public List<Row> peek(String query, Object... values) {
         var read = new RingRead(request(query, values));
-        replicas.forEach(read::ask);
+        servers.replicas().forEach(read::ask);
         read.resolve();
         return read.rows();
     }

@@ -28,6 +28,7 @@ final class StoreRun {
     private final RingStores stores;
     private final Ledger ledger;
     private final Flaw flaw;
+    private final @Nullable RingChange change;
     private final boolean hasFaults;
     private final boolean isIndexed;
     private final List<String> entities;
@@ -42,10 +43,11 @@ final class StoreRun {
 
     private record Call(StoreUser node, CompletableFuture<?> result) {}
 
-    private StoreRun(EventLoop loop, Flaw flaw) {
+    private StoreRun(EventLoop loop, Flaw flaw, @Nullable RingChange change) {
+        this.change = change;
         this.loop = loop;
         this.flaw = flaw;
-        ring = flaw.ring(loop);
+        ring = change == null ? flaw.ring(loop) : flaw.applyTo(change.ringBefore(loop));
         stores = RingStores.withPartitionsOf(loop.oneOf(1, 3, 1_000));
         ledger = new Ledger(loop);
         hasFaults = loop.chance(85);
@@ -56,11 +58,17 @@ final class StoreRun {
         ring.faults().happenWhile(() -> isFaulty);
     }
 
-    /** Returns the first violation, or null. */
+    /** Returns the first violation, or null. Each third seed changes the ring. */
     static @Nullable AssertionError execute(long seed, Flaw flaw, @Nullable List<String> trace) {
+        var changes = RingChange.values();
+        return execute(seed, flaw, seed % 3 == 0 ? changes[(int) (seed / 3 % changes.length)] : null, trace);
+    }
+
+    static @Nullable AssertionError execute(
+            long seed, Flaw flaw, @Nullable RingChange change, @Nullable List<String> trace) {
         var loop = new EventLoop(seed, trace);
         loop.after(0, () -> {
-            var run = new StoreRun(loop, flaw);
+            var run = new StoreRun(loop, flaw, change);
             run.serve();
             run.comeToRest();
             run.release();
@@ -77,7 +85,51 @@ final class StoreRun {
         }
         poll();
         isFaulty = hasFaults;
-        for (var n = 4 + loop.below(24); n > 0; n--) {
+        work(4 + loop.below(24));
+        if (change == null) return;
+        changeRing(change);
+        work(4 + loop.below(12));
+        if (loop.chance(70) || !ring.servers().repair()) return;
+        loop.sleep(loop.below(25_000));
+        work(loop.below(8));
+    }
+
+    private void changeRing(RingChange change) {
+        // Most reads repair what they find, so only recent events are missing on a replica.
+        if (hasFaults) ring.faults().missOften();
+        for (var entity : entities) {
+            var writer = loop.oneOf(nodes);
+            if (writer.isRunning())
+                awaitEnd(call(writer, () -> writer.load(entity).thenCompose(head -> writer.append(entity, isIndexed))));
+        }
+        if (change.addsSeveralReplicas()) awaitSingleWriters();
+        var millis = change.begin(ring);
+        var areStopped = hasFaults && loop.chance(50);
+        if (areStopped) nodes.forEach(node -> node.pause(millis));
+        loop.sleep(hasFaults && change.addsSeveralReplicas() ? millis : millis - loop.below(100));
+        if (areStopped && loop.chance(50)) List.copyOf(nodes).forEach(this::crash);
+        isFaulty = hasFaults;
+    }
+
+    /** Lets all calls and late messages end, and the earlier owners find their fences. */
+    private void awaitSingleWriters() {
+        endFaults();
+        List.copyOf(calls).forEach(this::awaitEnd);
+        loop.sleep(10_000);
+    }
+
+    private void awaitEnd(Call call) {
+        while (!call.result.isDone() && nodes.contains(call.node)) loop.sleep(20);
+    }
+
+    private void endFaults() {
+        loop.trace(() -> "the faults end");
+        isFaulty = false;
+        while (loop.now() <= ring.faults().busyUntil()) loop.sleep(ring.faults().busyUntil() + 1 - loop.now());
+    }
+
+    private void work(int steps) {
+        for (var n = steps; n > 0; n--) {
             loop.sleep(loop.below(loop.oneOf(5, 30, 500, 4_000)));
             var node = loop.oneOf(nodes);
             if (loop.chance(5)) restart(node);
@@ -209,9 +261,7 @@ final class StoreRun {
     }
 
     private void comeToRest() {
-        loop.trace(() -> "the faults end");
-        isFaulty = false;
-        while (loop.now() <= ring.faults().busyUntil()) loop.sleep(ring.faults().busyUntil() + 1 - loop.now());
+        endFaults();
         isPolling = false;
         for (var call : calls) if (nodes.contains(call.node)) await(call.result.handle((result, failure) -> true));
         // Requests that were lost time out, and the circuit breakers close.

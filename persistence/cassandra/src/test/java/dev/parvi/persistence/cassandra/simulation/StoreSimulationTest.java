@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.parvi.testkit.Simulation;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the seeds of {@link StoreRun}, and shows that they find a store from which a mechanism is taken out. */
 final class StoreSimulationTest {
@@ -44,6 +46,28 @@ final class StoreSimulationTest {
                 .filter(Pattern.compile(violation).asPredicate())
                 .findFirst();
         assertThat(found).isPresent();
+    }
+
+    @ParameterizedTest
+    @Tag("ci")
+    @EnumSource(
+            names = {
+                "ONE_TO_THREE_REPLICAS",
+                "THREE_TO_SIX_REPLICAS",
+                "REPLACEMENT",
+                "REPLACEMENT_AT_THE_SAME_ADDRESS",
+                "REMOVENODE"
+            })
+    void a_change_of_the_ring_that_is_noticed_late_or_never_loses_events(RingChange change) {
+        for (var flaw : List.of(Flaw.UNSEEN_RING_CHANGES, Flaw.LATE_RING_CHANGES))
+            assertThat(LongStream.rangeClosed(1, SEEDS)
+                            .mapToObj(seed -> StoreRun.execute(seed, flaw, change, null))
+                            .filter(Objects::nonNull)
+                            .map(AssertionError::getMessage)
+                            .filter(Pattern.compile("has two events|is lost").asPredicate())
+                            .findFirst())
+                    .as(flaw.name())
+                    .isPresent();
     }
 
     @Test
