@@ -49,6 +49,7 @@ class MetricsReferenceTest {
             consumer.onHandled();
             consumer.onTimer(1);
             consumer.onStepRetried();
+            consumer.onUnsettled();
             new LimitMetrics("provider").show(1, 1, Duration.ZERO, false);
             ConsumerMetrics.showAge("wire", 1);
             consumer.showHeld("0-3", 1);
