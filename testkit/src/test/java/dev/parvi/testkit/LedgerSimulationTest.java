@@ -46,6 +46,12 @@ final class LedgerSimulationTest {
         restoredSales().run(SALES_SEEDS);
     }
 
+    /** If the seed loses this case, a run of many seeds without {@code CommandRetries.forceLoad} finds another. */
+    @Test
+    void a_process_goes_on_after_an_append_has_landed_behind_its_owner() {
+        assertThat(simulation(Market.mixed()).repeat(8058)).anyMatch(line -> line.contains(".Report"));
+    }
+
     @Test
     void a_step_that_has_given_up_and_is_not_listed_is_found() {
         assertFound(

@@ -8,6 +8,7 @@ import dev.parvi.entity.NotServing;
 import dev.parvi.entity.OutcomeUnknown;
 import dev.parvi.process.journal.Calls;
 import dev.parvi.protobuf.HoldReason;
+import dev.parvi.protobuf.ProcessReported;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 final class CommandRetries {
     /** The process is then held, and so retried without a thread. */
     private static final Duration REPEATED_FOR = Duration.ofSeconds(50);
+
+    private static final NotServing BEHIND = new NotServing("the owner lacks an event");
 
     private CommandRetries() {}
 
@@ -37,18 +40,27 @@ final class CommandRetries {
                 .exceptionally(failure -> new OutcomeUnknown(failure.toString()))
                 .thenApply(
                         outcome -> outcome instanceof CommandOutcome.Completed reply && reply.revision() < revisionMin
-                                ? new NotServing("the owner lacks an event")
+                                ? BEHIND
                                 : outcome)
                 .thenCompose(outcome -> {
                     if (RetryPolicy.isMailboxFull(command, outcome)) throw Withheld.untilRoomIn(command.entity());
                     var verdict = RetryPolicy.of(command, outcome);
                     if (verdict == RetryPolicy.Verdict.FINAL) return CompletableFuture.completedFuture(outcome);
+                    if (outcome == BEHIND && host.tick().uptime() >= until) forceLoad(host, command);
                     if (verdict == RetryPolicy.Verdict.FAILED || host.tick().uptime() >= until || host.isEnding())
                         throw noOutcome(command, String.valueOf(((Throwable) outcome).getMessage()));
                     var pause = new CompletableFuture<Void>();
                     host.after(RetryPolicy.pause(attempt), () -> pause.complete(null));
                     return pause.thenCompose(over -> ask(host, command, revisionMin, attempt + 1, until));
                 });
+    }
+
+    /**
+     * A commit whose outcome was unknown can land after the next load of its process. The owner notices that only when its next append is fenced, and
+     * nothing else may ever ask for one. An empty report is an append without a meaning.
+     */
+    private static void forceLoad(TurnHost host, EntityCommand query) {
+        var unused = ask(host, Calls.own(query.type(), query.id(), ".Report", ProcessReported.getDefaultInstance()));
     }
 
     static Withheld noOutcome(EntityCommand command, String why) {
