@@ -76,8 +76,10 @@ final class Clients implements EntityClient {
             return;
         }
         var deadline = Instant.ofEpochMilli(machine.millis()).plus(RetryPolicy.ATTEMPT_MAX);
-        var unused = run.cluster().send(machine, command.withDeadline(deadline)).thenAccept(outcome -> {
-            if (outcome instanceof NotServing || outcome instanceof OutcomeUnknown) {
+        var asked = run.cluster();
+        var unused = asked.send(machine, command.withDeadline(deadline)).thenAccept(outcome -> {
+            // A late answer from before a restore has missed the repetition of lost commands.
+            if (outcome instanceof NotServing || outcome instanceof OutcomeUnknown || asked != run.cluster()) {
                 machine.after(
                         RetryPolicy.pause(attempts).toMillis(),
                         () -> send(command.again(), attempts + 1, wasLost, answer));
