@@ -15,6 +15,7 @@ public final class RingFaults {
     private final int stalledPermille;
     private BooleanSupplier isActive = () -> false;
     private long busyUntil;
+    private boolean missesEvents;
 
     RingFaults(EventLoop loop) {
         this.loop = loop;
@@ -26,6 +27,10 @@ public final class RingFaults {
 
     public void happenWhile(BooleanSupplier condition) {
         isActive = condition;
+    }
+
+    void setMissesEvents(boolean always) {
+        missesEvents = always;
     }
 
     void missOften() {
@@ -50,8 +55,8 @@ public final class RingFaults {
     }
 
     /** Returns whether a write reaches one replica late or never. */
-    boolean missesReplica() {
-        return happens(missedPermille);
+    boolean missesReplica(String table) {
+        return missesEvents && table.equals("event") || happens(missedPermille);
     }
 
     /** Returns whether an append stalls, or ends halfway. Appends are too rare for the faults of all messages. */

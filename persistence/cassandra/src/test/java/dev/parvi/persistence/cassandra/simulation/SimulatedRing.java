@@ -159,7 +159,7 @@ public final class SimulatedRing {
         });
         var missing = table.equals("event") && faults.hitsAppend() && loop.chance(50)
                 ? 2
-                : faults.missesReplica() ? replicas.size() - quorumSize() : 0;
+                : faults.missesReplica(table) ? replicas.size() - quorumSize() : 0;
         var start = loop.below(replicas.size());
         for (var n = 0; n < replicas.size(); n++) {
             var replica = replicas.get((start + n) % replicas.size());

@@ -115,7 +115,14 @@ final class StoreRun {
     private void awaitSingleWriters() {
         endFaults();
         List.copyOf(calls).forEach(this::awaitEnd);
+        loop.sleep(4_000);
+        var owner = loop.oneOf(nodes);
+        for (var entity : entities) awaitEnd(call(owner, () -> owner.load(entity)));
         loop.sleep(10_000);
+        // Readers have repaired all earlier events meanwhile.
+        ring.faults().setMissesEvents(true);
+        for (var entity : entities) awaitEnd(call(owner, () -> owner.append(entity, isIndexed)));
+        ring.faults().setMissesEvents(false);
     }
 
     private void awaitEnd(Call call) {
