@@ -286,7 +286,8 @@ final class ChangedWireIT {
                 throw new RetryAfter(Duration.ofDays(1));
             });
             process.first(charge);
-            if (!charge.cancel() && !charge.cancel()) charge.join();
+            charge.cancel();
+            if (!charge.cancel()) charge.join();
             Release.awaitApproval(process);
         });
         awaitWaitFor("undo-waits", "undo charge");
