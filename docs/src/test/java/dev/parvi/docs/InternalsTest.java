@@ -54,6 +54,7 @@ class InternalsTest {
             entry("ProcessCommands", "Parvi: the rejection for a removed process"),
             entry("Removals", "Parvi: a fault that the simulation has injected"),
             entry("Requests", "Cassandra: a role may only read"),
+            entry("RetryPolicy", "Parvi: a rejection comes from one of its limits"),
             entry("TlsErrors", "JDK: explains a wrong host name, and a port without TLS"),
             entry("WebhookSender", "JDK: a response with the status 204 has a length"),
             entry("Withheld", "Parvi: earlier releases stored the reason of a hold only as text"));

@@ -47,7 +47,7 @@ public final class Requests implements AutoCloseable {
     private static final int PARALLEL_MAX = 64;
 
     private final CqlSession session;
-    private final Quorums quorums;
+    private final OverlappingQuorums quorums;
     private final StoreHost host;
     private final Breaker breaker;
     private volatile boolean isClosed;
@@ -55,7 +55,7 @@ public final class Requests implements AutoCloseable {
     /** Why the circuit breaker is open. */
     private volatile String refusal = NO_ANSWER;
 
-    public Requests(CqlSession session, Quorums quorums, CassandraSettings settings, StoreHost host) {
+    public Requests(CqlSession session, OverlappingQuorums quorums, CassandraSettings settings, StoreHost host) {
         this.quorums = quorums;
         this.session = session;
         this.host = host;

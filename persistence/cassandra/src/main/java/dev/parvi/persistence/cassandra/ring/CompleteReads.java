@@ -13,7 +13,7 @@ import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import dev.parvi.entity.NotServing;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.cassandra.connection.Clocks;
-import dev.parvi.persistence.cassandra.connection.Quorums;
+import dev.parvi.persistence.cassandra.connection.OverlappingQuorums;
 import dev.parvi.persistence.cassandra.connection.Requests.SingleFlight;
 import dev.parvi.persistence.cassandra.connection.StoreHost;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads from a quorum of a repaired ring, and from all replicas of any other. The package description explains the rules. */
-public final class CompleteReads implements Quorums {
+public final class CompleteReads implements OverlappingQuorums {
     private static final Logger LOG = LoggerFactory.getLogger("dev.parvi.persistence.cassandra.CompleteReads");
     private static final Duration DETECTION_MAX = Duration.ofMinutes(1);
 

@@ -145,14 +145,16 @@ public final class SystemTables implements RingSource {
     /** These results fit into one page, or are bounded by the repairs of a month. */
     static CompletableFuture<List<Row>> rowsOf(CqlSession session, Statement<?> query) {
         return session.executeAsync(query)
-                .toCompletableFuture()
-                .thenCompose(first -> withRest(first, new ArrayList<>()));
+                .thenComposeAsync(first -> withRest(first, new ArrayList<>()), Runnable::run)
+                .toCompletableFuture();
     }
 
     private static CompletableFuture<List<Row>> withRest(AsyncResultSet page, List<Row> rows) {
         page.currentPage().forEach(rows::add);
         return page.hasMorePages()
-                ? page.fetchNextPage().toCompletableFuture().thenCompose(next -> withRest(next, rows))
+                ? page.fetchNextPage()
+                        .thenComposeAsync(next -> withRest(next, rows), Runnable::run)
+                        .toCompletableFuture()
                 : CompletableFuture.completedFuture(rows);
     }
 }

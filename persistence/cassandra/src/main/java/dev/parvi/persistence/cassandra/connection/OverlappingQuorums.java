@@ -5,7 +5,7 @@ import com.datastax.oss.driver.api.core.cql.Statement;
 import java.util.concurrent.CompletableFuture;
 
 /** Executes statements so that each read finds all writes that a quorum has acknowledged. */
-public interface Quorums {
+public interface OverlappingQuorums {
     /** @param isOfEachAppend whether every append waits for such a read, which must then cause no further request on a healthy ring */
     CompletableFuture<AsyncResultSet> execute(Statement<?> statement, boolean isOfEachAppend);
 
