@@ -28,7 +28,7 @@ final class StoreSimulationTest {
     @Test
     @Tag("long")
     void the_guarantees_hold_in_many_more_seeds() {
-        run(SEEDS + 1, 30_000);
+        run(SEEDS + 1, 100_000);
     }
 
     @ParameterizedTest
