@@ -71,6 +71,8 @@ module "parvi" {
       PARVI_PERSISTENCE_CASSANDRA_PASSWORD = { name = "cassandra-superuser", key = "password" }
     }
   }
+  # The migration would otherwise count the servers that have joined so far.
+  settings = { "parvi.persistence.cassandra.replication-factor" = min(3, length(var.zones)) }
   # Nodes wait for Cassandra, which needs some minutes to start.
   timeout = 1800
 }

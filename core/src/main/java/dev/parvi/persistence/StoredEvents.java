@@ -1,5 +1,6 @@
 package dev.parvi.persistence;
 
+import dev.parvi.protobuf.Tombstone;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -90,7 +91,17 @@ public final class StoredEvents {
                 && record(first).getType().equals(ProcessEvent.getDescriptor().getFullName());
     }
 
-    /** Returns the append that stores these events. */
+    /** Returns whether the append deletes, erases or expires its entity. */
+public static boolean forgets(EventLog.Append append) {
+var revision = append.expectedRevision();
+for (var each : append.records()) {
+revision++;
+var event = record(new StoredEvent(append.entity(), revision, append.writer(), each.bytes()));
+if (OwnEvents.forgets(event, revision) || OwnEvents.kindOf(event) instanceof Tombstone) return true;
+}
+return false; }
+
+/** Returns the append that stores these events. */
     public static EventLog.Append toAppend(LogAppend append, String writer, List<EventLog.Append> companions) {
         var records = append.events().stream().map(StoredEvents::toRecord).toList();
         return new EventLog.Append(append.log(), append.expectedHead(), writer, records, companions);

@@ -1,5 +1,6 @@
 package dev.parvi.persistence;
 
+import dev.parvi.core.timers.Schedule.Excerpt;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
@@ -19,8 +20,7 @@ public interface TimerStore extends Schedule {
     CompletableFuture<AppendResult> change(Append append, List<Change> changes);
 
     /** Returns the earliest timers in the order of their times, for any process. Never writes. */
-    default CompletableFuture<List<Timer>> earliest(String owner, int max) {
-        return due(owner, Long.MAX_VALUE, max);
+    default CompletableFuture<Excerpt> earliest(String owner, int max) { return due(owner, Long.MAX_VALUE, max).thenApply(page -> Excerpt.of(page, max));
     }
 
     /**

@@ -87,19 +87,20 @@ final class IndexBuilder {
             nextReadNanos = System.nanoTime() + INTERVAL_IF_COMPLETE.toNanos();
         BooleanSupplier afterPage = () -> {
             onProgress.run();
-            grow(onProgress);
+            maintain(onProgress);
             return isChosen();
         };
         for (var entity : entities)
             if (state.needsBuild(entity)) new IndexBuild(store, lists, entity, snapshots, afterPage).run();
-        grow(onProgress);
+        maintain(onProgress);
     }
 
-    private void grow(Runnable onProgress) {
+    private void maintain(Runnable onProgress) {
         for (var entity : entities)
             for (var index : entity.type().indexes()) {
                 if (!isChosen()) return;
-                try {
+                lists.sweep(index.number(entity.type().name()));
+try {
                     lists.grow(index.number(entity.type().name()));
                 } catch (RuntimeException failure) {
                     LOG.warn(

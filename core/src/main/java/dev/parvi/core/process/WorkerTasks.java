@@ -185,7 +185,7 @@ public final class WorkerTasks implements Executor {
                 .schedule()
                 .peek(owner, after, PAGE)
                 .thenComposeAsync(
-                        page -> recover(page.stream()
+                        page -> recover(page.timers().stream()
                                         .filter(WorkerTasks::hasTasks)
                                         .iterator())
                                 .thenApply(done -> page),
@@ -196,7 +196,7 @@ public final class WorkerTasks implements Executor {
                                 host.observer()
                                         .warn("repeats its search for steps that wait: " + Failures.cause(failure));
                                 search(owner, after, number);
-                            } else if (page.size() == PAGE) search(owner, page.get(PAGE - 1), number);
+                            } else if (page.end() != null) search(owner, page.end(), number);
                             open.decrementAndGet();
                         }));
     }

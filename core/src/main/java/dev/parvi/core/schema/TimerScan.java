@@ -63,9 +63,7 @@ final class TimerScan {
             var after = last;
             var page = UnusableStore.retryFor(
                     () -> StoreReads.get(store.timers().peek(owner, after, PAGE)), EventScan.TIMEOUT);
-            page.forEach(this::check);
-            progress.add(page.size());
-            last = page.size() < PAGE ? null : page.get(PAGE - 1);
+            page.timers().forEach(this::check); progress.add(page.timers().size()); last = page.end();
         } while (last != null);
     }
 

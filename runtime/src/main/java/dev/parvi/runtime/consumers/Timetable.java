@@ -33,21 +33,21 @@ public final class Timetable {
     /** Returns the commands that are due first, of the consumers with these names. */
     public ScheduledView earliest(Predicate<String> names, int max) {
         var all = new ArrayList<ScheduledCommand>();
+var hasMore = false;
         for (var consumer : consumers) {
             if (!names.test(consumer.name())) continue;
             var reads = ownersOf(consumer)
                     .map(owner -> store.timers().earliest(owner, max + 1))
                     .toList();
-            for (var read : reads)
-                for (var timer : read.join())
-                    all.add(view(consumer.name(), timer).toBuilder()
-                            .setSource(timer.entity())
-                            .build());
+            for (var read : reads) {
+hasMore |= read.join().end() != null;
+for (var timer : read.join().timers()) all.add(view(consumer.name(), timer).toBuilder().setSource(timer.entity()).build());
+}
         }
         all.sort(Comparator.comparing(ScheduledCommand::getTime, Timestamps.comparator()));
         return ScheduledView.newBuilder()
                 .addAllCommands(all.subList(0, Math.min(max, all.size())))
-                .setMore(all.size() > max)
+                .setMore(hasMore || all.size() > max)
                 .build();
     }
 

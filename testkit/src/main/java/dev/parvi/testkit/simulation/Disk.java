@@ -87,7 +87,7 @@ class Disk extends InMemoryStore {
     }
 
     List<Schedule.Timer> timersOf(String owner) {
-        return timers().earliest(owner, Integer.MAX_VALUE).join();
+        return timers().earliest(owner, Integer.MAX_VALUE).join().timers();
     }
 
     /** Changes this store, and later its replica. */

@@ -1,5 +1,7 @@
 package dev.parvi.persistence.postgres;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Objects;
 import dev.parvi.entity.text.SavedText;
 import dev.parvi.persistence.postgres.PostgresUrl.Server;
 import java.io.IOException;
@@ -28,6 +30,9 @@ final class PostgresConnections {
     /** The SQL state for callers while the server is unavailable. */
     private static final String CANNOT_CONNECT = "08001";
 
+/** The SQL state of a server that is starting or stopping. */
+private static final String NOT_ACCEPTING = "57P03";
+
     /** Changes of a large table take long, whatever the role's limits are. Older servers lack some of these settings. */
     private static final String WITHOUT_TIME_LIMITS =
             "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('statement_timeout', 'lock_timeout',"
@@ -46,6 +51,10 @@ final class PostgresConnections {
     private final AtomicLong offset = new AtomicLong();
     private final AtomicLong server = new AtomicLong();
     private final AtomicLong serverChanges = new AtomicLong();
+
+/** Which address of a name is tried first. */
+private final AtomicInteger address = new AtomicInteger();
+
 
     PostgresConnections(PostgresUrl url, PostgresSettings settings) {
         this.url = url;
@@ -117,7 +126,7 @@ final class PostgresConnections {
         return configured(new PGSimpleDataSource() {
             @Override
             public Connection getConnection() throws SQLException {
-                var connection = super.getConnection();
+                var connection = atAnyAddress(this);
                 Queries.execute(connection, WITHOUT_TIME_LIMITS);
                 return connection;
             }
@@ -153,7 +162,7 @@ final class PostgresConnections {
     private Connection checked() throws SQLException {
         var source = configured(new PGSimpleDataSource());
         source.setSocketTimeout(source.getConnectTimeout());
-        var connection = source.getConnection();
+        var connection = atAnyAddress(source);
         try {
             if (!isChecked) ServerCheck.requireUsable(connection, source);
             isChecked = true;
@@ -164,7 +173,26 @@ final class PostgresConnections {
         }
     }
 
-    private Session open(boolean readOnly) throws SQLException {
+    /** Tries the addresses of the names in turn, until a server answers. */
+private Connection atAnyAddress(PGSimpleDataSource source) throws SQLException {
+var count = url.servers().stream().mapToInt(each -> AddressSockets.countAddresses(each.host())).max().orElse(1);
+var first = address.get();
+SQLException unreachable = null;
+source.setSocketFactory(AddressSockets.class.getName());
+for (var number = first; number < first + count; number++) {
+source.setSocketFactoryArg(Integer.toString(number));
+try {
+var connection = source.getConnection(source.getUser(), source.getPassword());
+address.set(number % count);
+return connection;
+} catch (SQLException failure) {
+if (!CANNOT_CONNECT.equals(failure.getSQLState()) && !NOT_ACCEPTING.equals(failure.getSQLState())) throw failure;
+if (unreachable == null || NOT_ACCEPTING.equals(failure.getSQLState())) unreachable = failure;
+}}
+throw Objects.requireNonNull(unreachable);
+}
+
+private Session open(boolean readOnly) throws SQLException {
         enter();
         @Nullable SQLException failed = null;
         try {
@@ -189,6 +217,8 @@ final class PostgresConnections {
             if (before != 0 && before != session.server) serverChanges.incrementAndGet();
             return session;
         } catch (SQLException | RuntimeException | Error failure) {
+// This address may lead to a standby.
+address.incrementAndGet();
             connection.abort(Runnable::run);
             throw failure;
         }

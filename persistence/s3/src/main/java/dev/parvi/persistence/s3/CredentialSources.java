@@ -1,5 +1,7 @@
 package dev.parvi.persistence.s3;
 
+import software.amazon.awssdk.profiles.ProfileFileSupplier;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -30,8 +32,7 @@ final class CredentialSources implements AwsCredentialsProvider, AutoCloseable {
         sources.put("the system properties", SystemPropertyCredentialsProvider.create());
         sources.put("the variables", EnvironmentVariableCredentialsProvider.create());
         sources.put("the role of the service account", WebIdentityTokenFileCredentialsProvider.create());
-        sources.put("the profile", ProfileCredentialsProvider.create());
-        sources.put(
+        sources.put("the profile", ProfileCredentialsProvider.builder().profileFile(ProfileFileSupplier.defaultSupplier()).build()); sources.put(
                 "the role of the container",
                 ContainerCredentialsProvider.builder().build());
         sources.put("the role of the machine", InstanceProfileCredentialsProvider.create());

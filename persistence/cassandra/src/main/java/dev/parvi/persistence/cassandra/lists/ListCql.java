@@ -89,7 +89,7 @@ public final class ListCql {
         return quorum(add.bind(entry.index(), slice, entry.key().asReadOnlyByteBuffer(), entity, time));
     }
 
-    Statement<?> remove(String entity, ListEntry entry, int slice, long time) {
+    BoundStatement remove(String entity, ListEntry entry, int slice, long time) {
         return quorum(Tombstones.shortLived(
                 remove.bind(time, entry.index(), slice, entry.key().asReadOnlyByteBuffer(), entity)));
     }

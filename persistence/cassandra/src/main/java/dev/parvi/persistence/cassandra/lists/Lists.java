@@ -1,5 +1,7 @@
 package dev.parvi.persistence.cassandra.lists;
 
+import dev.parvi.persistence.StoredEvents;
+import dev.parvi.persistence.cassandra.connection.Tombstones;
 import dev.parvi.core.lists.IndexTotals;
 import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.lists.ListRange;
@@ -63,6 +65,7 @@ public final class Lists implements ListStore {
     private final CassandraAppends appends;
     private final ListVersions versions;
     private final ListSlices slices;
+private final ListSweep sweep;
     private final LongSupplier millis;
     private final WritePermit permit;
     private final LongTotals totals = new LongTotals();
@@ -85,6 +88,7 @@ public final class Lists implements ListStore {
         this.versions = new ListVersions(requests, cql, conditionalWrites, histories, settings.liveEntitiesMax());
         this.slices = new ListSlices(requests, cql, clocks, settings.indexGrowth(), excludeEarlierReleases);
         this.millis = clocks.millis();
+this.sweep = new ListSweep(requests, cql, slices, (entity, entry) -> versions.forList(entity).thenCompose(newest -> removeIfObsolete(entity, entry, newest)));
     }
 
     /** Executes an append like {@link CassandraAppends}. Appends of one entity must not run concurrently. */
@@ -102,16 +106,30 @@ public final class Lists implements ListStore {
                                     addEntries(entity, next), requests.send(cql.addVersion(entity, next))))
                             .thenCompose(added -> appends.execute(append, onDoubt))
                             .thenApply(result -> {
-                                if (result instanceof Appended) onAppended(entity, before, next);
+                                if (result instanceof Appended) onAppended(append, before, next);
                                 return result;
                             });
                 });
     }
 
-    private void onAppended(String entity, Newest before, Version next) {
-        versions.onAppended(entity, next);
-        var unused = ignoringFailure(entity, retire(entity, before.versions(), before.counting(), next));
-    }
+    private void onAppended(Append append, Newest before, Version next) {
+var entity = append.entity();
+versions.onAppended(entity, next);
+var erased = StoredEvents.forgets(append) ? erase(entity, before.versions(), next) : Futures.done();
+var unused = ignoringFailure(entity, erased.thenCompose(done -> retire(entity, before.versions(), before.counting(), next)));
+}
+
+/** A repair would bring an entry back from a replica that has missed its deletion, so the tombstone then has to last. */
+private CompletableFuture<Void> erase(String entity, List<Version> obsolete, Version counting) {
+return all(entriesOnlyIn(obsolete, counting).map(entry -> slices.recent(entry.index()).thenCompose(width -> all(width.possibleSlicesOf(entity).map(slice -> {
+var deletion = cql.remove(entity, entry, slice, counting.time());
+return requests.reachesAllReplicas(deletion).thenCompose(hasReachedAll -> hasReachedAll ? CompletableFuture.completedFuture(null) : requests.send(Tombstones.lasting(deletion, millis.getAsLong())));
+})))));
+}
+
+private static Stream<ListEntry> entriesOnlyIn(List<Version> obsolete, Version counting) {
+return obsolete.stream().flatMap(version -> version.entries().stream()).filter(entry -> !counting.entries().contains(entry)).distinct();
+}
 
     private CompletableFuture<?> addEntries(String entity, Version version) {
         return all(version.entries().stream()
@@ -164,10 +182,7 @@ public final class Lists implements ListStore {
                         .orElse(version.revision() >= counting.revision()))
                 .flatMap(version -> version.entries().stream())
                 .toList();
-        return all(obsolete.stream()
-                        .flatMap(version -> version.entries().stream())
-                        .filter(entry -> !counting.entries().contains(entry))
-                        .distinct()
+        return all(entriesOnlyIn(obsolete, counting)
                         .map(entry -> remove(entity, entry, counting.time(), uncounted.contains(entry))))
                 .thenCompose(removed -> others.isEmpty()
                         ? CompletableFuture.completedFuture(null)
@@ -178,19 +193,22 @@ public final class Lists implements ListStore {
     public CompletableFuture<Void> purge(String entity) {
         return versions.forAppend(entity)
                 .thenCompose(newest -> newest.counting()
-                        .map(counting -> retire(entity, newest.settled(), Optional.empty(), counting)
+                        .map(counting -> purge(entity, newest.settled(), counting)
                                 .thenCompose(retired -> purgeBefore(newest.extent(), counting.revision(), counting)))
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
-    /** The versions of deleted events were purged with them. */
+    private CompletableFuture<?> purge(String entity, List<Version> obsolete, Version counting) {
+return erase(entity, obsolete, counting).thenCompose(erased -> retire(entity, obsolete, Optional.empty(), counting)); }
+
+/** The versions of deleted events were purged with them. */
     private CompletableFuture<Void> purgeBefore(EntityExtent extent, long revision, Version counting) {
         if (revision <= extent.deleted() + 1) return CompletableFuture.completedFuture(null);
         var entity = extent.entity();
         var from = Math.max(extent.deleted(), revision - PURGED_AT_ONCE);
         return requests.sendForAll(cql.findVersions(entity, from, revision))
                 .thenCompose(
-                        rows -> retire(entity, rows.stream().map(Version::of).toList(), Optional.empty(), counting))
+                        rows -> purge(entity, rows.stream().map(Version::of).toList(), counting))
                 .thenCompose(retired -> purgeBefore(extent, from, counting));
     }
 
@@ -238,8 +256,10 @@ public final class Lists implements ListStore {
 
     @Override
     public void grow(long index) {
-        slices.grow(index);
-    }
+        slices.grow(index); }
+
+@Override
+public void sweep(long index) { sweep.advance(index); }
 
     @Override
     public CompletableFuture<IndexTotals> totals(long index, TotalsPlan plan) {

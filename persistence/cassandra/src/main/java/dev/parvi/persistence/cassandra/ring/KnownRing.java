@@ -21,6 +21,7 @@ final class KnownRing {
     private final Moment begun;
     private final Map<UUID, Moment> answers;
     private final int replicas;
+private final int localServers;
     private final boolean isDisputed;
 
     /** Null if a server has never answered. */
@@ -28,10 +29,9 @@ final class KnownRing {
 
     /**
      * @param answers when each server has last shown that it is the same
-     * @param isDisputed whether some servers see another ring
+     * 
      */
-    KnownRing(RingRecord record, Moment begun, Map<UUID, Moment> answers, boolean isDisputed) {
-        this.isDisputed = isDisputed;
+    KnownRing(RingRecord record, Moment begun, Map<UUID, Moment> answers, RingViews views) { this.isDisputed = !views.others().isEmpty(); this.localServers = views.common().news().size();
         this.record = record;
         this.begun = begun;
         this.answers = Map.copyOf(answers);
@@ -58,7 +58,14 @@ final class KnownRing {
         return oldestAnswer == null || !oldestAnswer.isWithin(SILENT_MAX, now);
     }
 
-    boolean isDisputed() {
+    /** Returns the number of servers in this datacenter. */
+int localServers() { return localServers; }
+
+/** Returns whether this server has answered the look. */
+boolean hasAnswered(UUID server) { return begun.equals(answers.get(server)); }
+
+/** Returns whether some servers see another ring. */
+boolean isDisputed() {
         return isDisputed;
     }
 
@@ -70,7 +77,7 @@ final class KnownRing {
     /** Returns how many servers of this datacenter have not answered the look. */
     long countSilent(RingSource.View view) {
         return view.news().keySet().stream()
-                .filter(server -> !begun.equals(answers.get(server)))
+                .filter(server -> !hasAnswered(server))
                 .count();
     }
 

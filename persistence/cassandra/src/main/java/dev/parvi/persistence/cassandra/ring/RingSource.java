@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra.ring;
 
+import java.util.function.Predicate;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import java.time.Duration;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 /** What the servers say about their ring. The simulation replaces it. Times are milliseconds on the clocks of servers. */
 public interface RingSource {
     /** Asks each server of this datacenter, and leaves out those that do not answer soon. */
-    CompletableFuture<List<Identity>> identities();
+    CompletableFuture<List<Identity>> identities(Predicate<UUID> isAsked);
 
     CompletableFuture<View> view(Node server);
 

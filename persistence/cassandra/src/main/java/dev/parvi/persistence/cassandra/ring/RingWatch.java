@@ -107,7 +107,7 @@ public final class RingWatch {
         var begun = host.clocks().now();
         var last = known;
         var own = Optional.ofNullable(last).map(KnownRing::record).filter(record -> !record.isUnknown());
-        return source.identities().thenCompose(servers -> {
+        return source.identities(any -> true).thenCompose(servers -> {
             if (servers.isEmpty()) throw new NotServing("Cassandra does not answer");
             return (own.isEmpty() ? records.readFirst() : records.read()).thenCompose(stored -> {
                 var before =
@@ -132,7 +132,7 @@ public final class RingWatch {
                     "Most servers of Cassandra see {}, but others see {}. Reads through those ask all replicas",
                     views.common().topology(),
                     views.others());
-        return new KnownRing(record, begun, answers, !views.others().isEmpty());
+        return new KnownRing(record, begun, answers, views);
     }
 
     private void noteMove(KnownRing last, RingSource.View view) {

@@ -1,5 +1,7 @@
 package dev.parvi.persistence.cassandra.ring;
 
+import java.util.function.Predicate;
+import java.util.UUID;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
@@ -53,12 +55,12 @@ public final class SystemTables implements RingSource {
 
     /** A server writes its own id only once, also if it takes it from the server that it replaces. */
     @Override
-    public CompletableFuture<List<Identity>> identities() {
+    public CompletableFuture<List<Identity>> identities(Predicate<UUID> isAsked) {
         var query = SimpleStatement.newInstance(
                         "SELECT host_id, WRITETIME(host_id) FROM system.local WHERE key = 'local'")
                 .setTimeout(IDENTITY_TIMEOUT);
         return Requests.forEach(
-                        localServers().toList(),
+                        localServers().filter(server -> server.getHostId() != null && isAsked.test(server.getHostId())).toList(),
                         server -> ask(server, query)
                                 .handle((rows, failure) -> failure != null
                                         ? Stream.<Identity>empty()

@@ -31,7 +31,7 @@
  *
  * <p>Cassandra's transactions are not atomic across a change that adds two replicas at once. An entity that has two writers at that moment can
  * lose an event, so the manual adds replicas one at a time. A replacement at the same address also goes unseen until it accepts clients
- * if another replica has just failed, or is down in another datacenter.
+ * if another replica is cut off from the coordinator but not from the node, or is down in another datacenter.
  */
 @NullMarked
 package dev.parvi.persistence.cassandra.ring;

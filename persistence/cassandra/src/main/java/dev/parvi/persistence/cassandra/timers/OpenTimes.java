@@ -138,7 +138,9 @@ final class OpenTimes {
             return new Place(timer.timeMillis(), timer.entity(), timer.name());
         }
 
-        /** Returns this place, or the one before all rows of this time if that is earlier. */
+        static Place behind(Timer timer) { return new Place(timer.timeMillis(), timer.entity(), timer.name() + '\0'); }
+
+/** Returns this place, or the one before all rows of this time if that is earlier. */
         Place orBefore(long otherMillis) {
             return otherMillis <= millis ? before(otherMillis) : this;
         }

@@ -1,5 +1,8 @@
 package dev.parvi.persistence.cassandra.timers;
 
+import dev.parvi.core.timers.Schedule.Excerpt;
+import dev.parvi.persistence.cassandra.timers.TimerReads.Purpose;
+
 import com.datastax.oss.driver.api.core.DriverTimeoutException;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -35,8 +38,7 @@ import org.jspecify.annotations.Nullable;
  * the times before it in the background, and lowers it to the first timer that it finds.
  */
 public final class Timers implements TimerStore {
-    /** A shorter period is not split, because its read has probably timed out for another reason. */
-    private static final long SPLIT_MILLIS_MIN = 60_000;
+    
 
     private final Requests requests;
     private final TimerCql cql;
@@ -44,6 +46,8 @@ public final class Timers implements TimerStore {
     private final LongSupplier nanos;
     private final WritePermit permit;
     private final TimerSweep sweep;
+private final TimerReads reads;
+private final TimerCleaning cleaning;
     private final Map<String, CompletableFuture<OpenTimes>> openTimes = new ConcurrentHashMap<>();
 
     public Timers(
@@ -52,6 +56,8 @@ public final class Timers implements TimerStore {
             Function<Append, CompletableFuture<AppendResult>> append,
             WritePermit permit) {
         this.sweep = new TimerSweep(requests.host());
+this.reads = new TimerReads(requests, cql);
+this.cleaning = new TimerCleaning(reads, requests.host());
         this.permit = permit;
         this.requests = requests;
         this.cql = cql;
@@ -84,7 +90,14 @@ public final class Timers implements TimerStore {
                 .whenComplete((changed, failure) -> open.end(time));
     }
 
-    private CompletableFuture<?> change(String owner, Change change, long number) {
+    /** Deletes the rows by time of the replaced timers last. An event may be delivered again, so the rows of its own revision stay. */
+private CompletableFuture<?> change(String owner, Change change, long number) {
+var before = change.name().equals(Change.ALL) ? reads.of(owner, change.entity()) : reads.find(owner, change.entity(), change.name()).thenApply(found -> found.stream().toList());
+return before.thenCompose(timers -> write(owner, change, number).thenCompose(written -> Requests.forEach(
+  timers.stream().filter(timer -> timer.revision() < change.revision()).toList(), replaced -> requests.send(cql.removeTime(owner, replaced)))));
+}
+
+private CompletableFuture<?> write(String owner, Change change, long number) {
         if (change.name().equals(Change.ALL))
             return requests.send(cql.cancelAll(owner, change.entity(), change.revision()));
         if (change.isCancellation())
@@ -97,21 +110,19 @@ public final class Timers implements TimerStore {
     /** The deletion of a row by time hides every later write of that row, so the timer gets the first time that was not deleted. */
     @Override
     public CompletableFuture<Void> revive(String owner, Timer timer) {
-        return hasTime(owner, timer)
+        return reads.hasTime(owner, timer)
                 .thenCompose(isDue -> isDue ? CompletableFuture.completedFuture(null) : addFirstFreeTime(owner, timer));
     }
 
     private CompletableFuture<Void> addFirstFreeTime(String owner, Timer timer) {
         return requests.send(cql.addTime(owner, timer))
-                .thenCompose(added -> hasTime(owner, timer))
+                .thenCompose(added -> reads.hasTime(owner, timer))
                 .thenCompose(isDue -> isDue
                         ? CompletableFuture.completedFuture(null)
                         : addFirstFreeTime(owner, timer.at(timer.timeMillis() + 1)));
     }
 
-    private CompletableFuture<Boolean> hasTime(String owner, Timer timer) {
-        return requests.send(cql.findTime(owner, timer)).thenApply(rows -> rows.one() != null);
-    }
+    
 
     /** The other process may have moved the limit. */
     @Override
@@ -123,7 +134,7 @@ public final class Timers implements TimerStore {
     public CompletableFuture<List<Timer>> due(String owner, long untilMillis, int max) {
         return openTimes(owner).thenCompose(open -> {
             var reading = open.read();
-            if (open.beginSweep(nanos.getAsLong())) sweep(owner, open, Math.min(reading.from.millis(), untilMillis));
+            if (open.beginSweep(nanos.getAsLong())) { sweep(owner, open, Math.min(reading.from.millis(), untilMillis)); cleaning.start(owner, untilMillis); }
             return due(owner, reading.from, untilMillis, max, Purpose.SENDING).thenCompose(found -> {
                 var first = found.isEmpty() ? Place.before(untilMillis) : Place.of(found.get(0));
                 return open.advance(reading, first)
@@ -139,113 +150,34 @@ public final class Timers implements TimerStore {
                 .whenComplete((done, closed) -> open.endSweep());
     }
 
-    /**
-     * Reads a long period in parts if Cassandra cannot skip its deleted rows within the time limit of one request.
-     */
     private CompletableFuture<List<Timer>> due(String owner, Place from, long untilMillis, int max, Purpose purpose) {
-        return requests.send(cql.findTimes(owner, from, untilMillis, max))
-                .thenCompose(page -> due(owner, page, max, purpose, new ArrayList<>()))
-                .exceptionallyCompose(failure -> {
-                    var cause = Failures.cause(failure);
-                    var isLate = cause instanceof ReadTimeoutException || cause instanceof DriverTimeoutException;
-                    return isLate && untilMillis - from.millis() >= SPLIT_MILLIS_MIN
-                            ? dueInHalves(owner, from, untilMillis, max, purpose)
-                            : CompletableFuture.failedFuture(failure);
-                });
-    }
-
-    private CompletableFuture<List<Timer>> dueInHalves(
-            String owner, Place from, long untilMillis, int max, Purpose purpose) {
-        var middle = from.millis() + (untilMillis - from.millis()) / 2;
-        return due(owner, from, middle, max, purpose)
-                .thenCompose(first -> first.size() == max
-                        ? CompletableFuture.completedFuture(first)
-                        : due(owner, Place.before(middle + 1), untilMillis, max - first.size(), purpose)
-                                .thenApply(second -> Stream.concat(first.stream(), second.stream())
-                                        .toList()));
-    }
-
-    private CompletableFuture<List<Timer>> due(
-            String owner, AsyncResultSet page, int max, Purpose purpose, List<Timer> found) {
-        var rows = new ArrayList<Row>();
-        page.currentPage().forEach(rows::add);
-        var checked = rows.stream().map(row -> current(owner, row, purpose)).toList();
-        return CompletableFuture.allOf(checked.toArray(CompletableFuture[]::new))
-                .thenCompose(all -> {
-                    checked.stream()
-                            .flatMap(CompletableFuture::join)
-                            .limit(max - found.size())
-                            .forEach(found::add);
-                    return found.size() == max || !page.hasMorePages()
-                            ? CompletableFuture.completedFuture(found)
-                            : requests.nextPage(page).thenCompose(next -> due(owner, next, max, purpose, found));
-                });
-    }
-
-    /**
-     * Returns the timer of a row by time. Deletes the row if the timer was removed or set again, also by the same event for a later time. The
-     * row itself is read again, because it may come from a replica that has missed a postponement.
-     */
-    private CompletableFuture<Stream<Timer>> current(String owner, Row row, Purpose purpose) {
-        var found = new Timer(
-                String.valueOf(row.getString("entity")),
-                String.valueOf(row.getString("name")),
-                row.getLong("revision"),
-                row.getLong("time"),
-                ByteString.EMPTY);
-        var again = purpose == Purpose.SENDING ? hasTime(owner, found) : CompletableFuture.completedFuture(true);
-        return find(owner, found.entity(), found.name())
-                .thenCompose(stored -> stored.filter(timer ->
-                                timer.revision() == found.revision() && timer.timeMillis() <= found.timeMillis())
-                        .map(timer -> again.thenApply(
-                                exists -> Stream.ofNullable(exists ? timer.at(found.timeMillis()) : null)))
-                        .orElseGet(() -> purpose == Purpose.CHECKING
-                                ? CompletableFuture.completedFuture(Stream.empty())
-                                : requests.send(cql.removeTime(owner, found)).thenApply(removed -> Stream.empty())));
-    }
+return reads.byTime(owner, from, untilMillis, max, purpose).thenApply(Excerpt::timers); }
 
     @Override
     public CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max) {
-        return due(owner, after == null ? Place.before(0) : behind(after), Long.MAX_VALUE, max, Purpose.COPYING);
+        return due(owner, after == null ? Place.before(0) : Place.behind(after), Long.MAX_VALUE, max, Purpose.COPYING);
     }
 
     @Override
-    public CompletableFuture<List<Timer>> peek(String owner, @Nullable Timer after, int max) {
+    public CompletableFuture<Excerpt> peek(String owner, @Nullable Timer after, int max) {
         var from = after == null
                 ? storedLimit(owner)
                         .thenApply(limit -> Place.before(
                                 Math.min(limit, requests.host().clocks().now().millis())))
-                : CompletableFuture.completedFuture(behind(after));
-        return from.thenCompose(place -> due(owner, place, Long.MAX_VALUE, max, Purpose.CHECKING));
+                : CompletableFuture.completedFuture(Place.behind(after));
+        return from.thenCompose(place -> reads.byTime(owner, place, Long.MAX_VALUE, max, Purpose.CHECKING));
     }
 
     @Override
-    public CompletableFuture<List<Timer>> earliest(String owner, int max) {
+    public CompletableFuture<Excerpt> earliest(String owner, int max) {
         return peek(owner, null, max);
     }
 
-    private static Place behind(Timer timer) {
-        return new Place(timer.timeMillis(), timer.entity(), timer.name() + '\0');
-    }
+    
 
     @Override
     public CompletableFuture<List<Timer>> of(String owner, String entity) {
-        return requests.sendForAll(cql.findNames(owner, entity))
-                .thenCompose(rows ->
-                        Requests.forEach(rows, row -> find(owner, entity, String.valueOf(row.getString("name")))))
-                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
-    }
-
-    private CompletableFuture<Optional<Timer>> find(String owner, String entity, String name) {
-        return requests.send(cql.find(owner, entity, name))
-                .thenApply(rows -> Optional.ofNullable(rows.one())
-                        .map(row -> new Timer(
-                                entity,
-                                name,
-                                row.getLong("revision"),
-                                row.getLong("time"),
-                                Histories.bytes(row.getByteBuffer("command")))));
-    }
+        return reads.of(owner, entity); }
 
     @Override
     public CompletableFuture<Void> remove(String owner, List<Timer> done) {
@@ -292,11 +224,5 @@ public final class Timers implements TimerStore {
         });
     }
 
-    private enum Purpose {
-        SENDING,
-        /** Includes a timer that is postponed during the read, whose new row may be missed. */
-        COPYING,
-        /** Like a copy, but deletes no outdated rows. */
-        CHECKING
-    }
+    
 }

@@ -72,7 +72,7 @@ final class TimersIT {
             set(store, 1, List.of(timer("next", now + DAY / 2)));
             set(store, 2, List.of(next));
 
-            assertThat(get(store.timers().peek(OWNER, null, 10))).containsExactly(next);
+            assertThat(get(store.timers().peek(OWNER, null, 10)).timers()).containsExactly(next);
             var table = url.substring(url.lastIndexOf('/') + 1) + ".timer_time";
             assertThat(OneNode.execute(
                             "SELECT time FROM " + table + " WHERE owner = '" + OWNER + "' AND time > " + now))

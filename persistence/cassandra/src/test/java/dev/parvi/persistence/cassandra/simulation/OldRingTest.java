@@ -1,0 +1,110 @@
+package dev.parvi.persistence.cassandra.simulation;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.ArrayList;
+import com.google.protobuf.ByteString;
+import dev.parvi.core.timers.Schedule.Change;
+import java.time.Duration;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.persistence.cassandra.history.Histories;
+import dev.parvi.persistence.cassandra.lists.IndexClient;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.List;
+import dev.parvi.persistence.cassandra.lists.ListCql;
+import org.junit.jupiter.api.Test;
+import dev.parvi.core.timers.Schedule.Timer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static dev.parvi.persistence.StoreClient.appendOf;
+import static dev.parvi.persistence.StoreClient.get;
+
+/** Counts what cancelled timers and replaced entries of indexes leave behind, and what it costs readers. */
+final class OldRingTest {
+    private static final String OWNER = ".consumer/ends/0-3";
+    private static final long DAY = Duration.ofDays(1).toMillis();
+
+    private final BlockingRing simulated = new BlockingRing(50_000);
+    private final SimulatedRing ring = simulated.ring;
+    private final EventStore store = simulated.open();
+    private final long tomorrow = simulated.loop.millis() + DAY;
+    private long head;
+
+    @Test
+    void a_cancelled_or_replaced_timer_leaves_no_row() {
+        change(3, n -> Change.set(timer(n, 1, tomorrow)));
+        var later = timer(2, 2, tomorrow + 1);
+        change(3, List.of(Change.cancel("a/0", "end", 2), Change.cancel("a/1", Change.ALL, 2), Change.set(later))::get);
+
+        assertThat(rowsByTime()).isOne();
+        assertThat(get(store.timers().due(OWNER, Long.MAX_VALUE, 10))).containsExactly(later);
+    }
+
+    @Test
+    void repeated_and_late_changes_leave_the_current_timer_due() {
+        var current = timer(0, 3, tomorrow);
+        for (var each : List.of(Change.set(current), Change.cancel("a/0", "end", 3), Change.set(current), Change.cancel("a/0", "end", 2),
+            Change.cancel("a/0", Change.ALL, 3), Change.set(timer(0, 1, tomorrow)))) change(1, n -> each);
+
+        assertThat(get(store.timers().due(OWNER, Long.MAX_VALUE, 10))).containsExactly(current);
+    }
+
+    @Test
+    void the_rows_that_an_earlier_release_has_left_are_read_in_bounded_pages_and_deleted_by_their_owner() {
+        ring.drop(write -> write.kind().text.startsWith("DELETE FROM parvi.timer_time"));
+        change(1_000, n -> Change.set(timer(n, 1, tomorrow + n)));
+        // The first page ends between the two rows of this timer.
+        var current = timer(99, 2, tomorrow + 99);
+        change(1_000, n -> n == 99 ? Change.set(current) : Change.cancel("a/" + n, "end", 2));
+        ring.drop(write -> false);
+
+        var found = new ArrayList<Timer>();
+        Timer after = null;
+        do {
+            ring.countsByKind().clear();
+            var page = get(store.timers().peek(OWNER, after, 100));
+            assertThat(ring.countsByKind().values().stream().mapToLong(count -> count).sum()).isLessThan(110);
+            found.addAll(page.timers());
+            after = page.end();
+        } while (after != null);
+        assertThat(found).containsExactly(current);
+        assertThat(rowsByTime()).isEqualTo(1_001);
+
+        assertThat(get(store.timers().due(OWNER, simulated.loop.millis(), 10))).isEmpty();
+        simulated.loop.sleep(10_000);
+        assertThat(rowsByTime()).isOne();
+    }
+
+    @Test
+    void a_replaced_entry_that_no_list_passes_is_deleted_within_a_week() {
+        var index = new IndexClient(store);
+        ring.drop(write -> write.kind().text.startsWith("DELETE FROM parvi.list_entry"));
+        for (var n = 0; n < 2_400; n++) get(index.change("a/" + n / 2, n % 2, n % 2 == 0 ? "earlier" : "current"));
+        simulated.loop.sleep(1_000);
+        ring.drop(write -> false);
+        assertThat(entries()).hasSize(2_400);
+
+        var ahead = new AtomicLong();
+var sweeping = simulated.stores.open(ring, new RingClient(simulated.loop) {
+@Override public long millis() { return loop.millis() + ahead.get(); } });
+for (var turn = 0; turn < 1_024; turn++) {
+sweeping.lists().orElseThrow().sweep(IndexClient.INDEX);
+simulated.loop.sleep(500);
+ahead.addAndGet(Duration.ofMinutes(10).toMillis());
+}
+        assertThat(entries()).hasSize(1_200).containsOnly("current");
+    }
+
+    private List<String> entries() {
+        return IntStream.range(0, ListCql.SLICES).boxed()
+            .flatMap(slice -> ring.peek("SELECT key FROM parvi.list_entry WHERE list = ? AND slice = ?", IndexClient.INDEX, slice).stream())
+            .map(row -> Histories.bytes(row.getByteBuffer(0)).toStringUtf8()).toList();
+    }
+
+    private int rowsByTime() { return ring.peek("SELECT time FROM parvi.timer_time WHERE owner = ? AND time > ?", OWNER, 0L).size(); }
+
+    private void change(int count, IntFunction<Change> change) {
+        get(store.timers().change(appendOf(OWNER, head++, "worker", "changed"), IntStream.range(0, count).mapToObj(change).toList()));
+    }
+
+    private static Timer timer(int entity, long revision, long millis) { return new Timer("a/" + entity, "end", revision, millis, ByteString.copyFromUtf8("ring")); }
+}
