@@ -33,6 +33,8 @@ public enum RiskKind {
     TEMPORARY_SETTINGS,
     PAUSED,
     ABSENT_CONSUMERS,
+    KAFKA_SETTINGS,
+    KAFKA_GAP,
     UNCHECKED;
 
     /** Clocks of nodes and of Cassandra's servers may differ by this much. */

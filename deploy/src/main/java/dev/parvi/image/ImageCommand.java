@@ -84,8 +84,8 @@ public final class ImageCommand implements Callable<Integer> {
 
         say("creating a Java runtime " + from.version());
         from.link(root.java());
-        root.addSystem();
         root.addNode(distribution, connectors);
+        root.addSystem();
         root.addEntities(entities);
         say("creating the class cache");
         new TrainingRun(root).createCache();

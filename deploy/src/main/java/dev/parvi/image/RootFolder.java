@@ -30,6 +30,8 @@ record RootFolder(Path folder) {
     private static final String COMMAND_OPTIONS = "opt/parvi/command.options";
     private static final String SHEBANG = "dev.parvi.runtime.command.Shebang";
     private static final String SQLITE = "libsqlitejdbc.so";
+private static final String SNAPPY = "libsnappyjava.so";
+private static final String ZSTD = "libzstd-jni.so";
     private static final Pattern LIBRARY = Pattern.compile("(/\\S+) \\(0x");
     /** The folders that a node with any user id can write to. */
     private static final List<String> WRITABLE = List.of("data", "tmp");
@@ -44,10 +46,10 @@ record RootFolder(Path folder) {
         return folder.resolve(JAVA);
     }
 
-    /** Adds the C library of this machine and the files that it needs to look up users and hosts. */
+    /** Adds the libraries of this machine that the native code so far needs, and the files to look up users and hosts. */
     void addSystem() throws IOException {
         var libraries = new TreeSet<String>();
-        try (var files = Files.walk(java())) {
+        try (var files = Files.walk(folder)) {
             for (var file : files.filter(RootFolder::isNative).toList()) {
                 var needed = LIBRARY.matcher(ProgramRuns.run("ldd", file.toString()));
                 while (needed.find())
@@ -68,7 +70,7 @@ record RootFolder(Path folder) {
     void addNode(Distribution distribution, List<String> connectors) throws IOException {
         for (var library : distribution.libraries(connectors)) {
             copy(library, LIBRARIES + "/" + library.getFileName());
-            if (library.getFileName().toString().startsWith("sqlite-jdbc-")) addSqlite(library);
+            addNativeCode(library);
         }
         for (var jar : distribution.samples()) addWithLibraries(jar, SAMPLES);
         for (var name : List.of("LICENSE", "bom.json"))
@@ -125,7 +127,7 @@ record RootFolder(Path folder) {
                     -XX:Tier3DelayOff=1
                     --sun-misc-unsafe-memory-access=allow
                     --enable-native-access=ALL-UNNAMED
-                    -Dorg.sqlite.lib.path=""" + root + NATIVE + "\n-cp " + classPath + "\n";
+                    -Dorg.sqlite.lib.path=""" + root + NATIVE + codecOptions(root) + "\n-cp " + classPath + "\n";
         }
     }
 
@@ -148,13 +150,21 @@ record RootFolder(Path folder) {
         return file.toString().endsWith(".so") || file.endsWith("bin/java");
     }
 
-    /** Adds the native library of SQLite. SQLite would extract it to /tmp, where containers may not allow executable files. */
-    private void addSqlite(Path jar) throws IOException {
-        var machine = System.getProperty("os.arch", "").replace("amd64", "x86_64");
-        try (var files = FileSystems.newFileSystem(jar)) {
-            copy(files.getPath("org/sqlite/native/Linux", machine, SQLITE), NATIVE + "/" + SQLITE);
-        }
-    }
+    /** These libraries would extract their native code to /tmp, where containers may not allow executable files. LZ4 has a fallback in Java. */
+private void addNativeCode(Path jar) throws IOException {
+var name = jar.getFileName().toString();
+var architecture = System.getProperty("os.arch", "");
+var machine = architecture.replace("amd64", "x86_64");
+if (name.startsWith("sqlite-jdbc-")) extract(jar, "org/sqlite/native/Linux/" + machine + "/" + SQLITE, SQLITE);
+if (name.startsWith("snappy-java-")) extract(jar, "org/xerial/snappy/native/Linux/" + machine + "/" + SNAPPY, SNAPPY);
+if (name.startsWith("zstd-jni-")) extract(jar, "linux/" + architecture + "/lib" + name.replace(".jar", ".so"), ZSTD);
+}
+
+private void extract(Path jar, String entry, String name) throws IOException { try (var files = FileSystems.newFileSystem(jar)) { copy(files.getPath(entry), NATIVE + "/" + name); } }
+
+/** An image without Kafka has no options for its codecs, because the user's code may bring its own. */
+private String codecOptions(String root) {
+return Files.exists(folder.resolve(NATIVE).resolve(ZSTD)) ? "\n-Dorg.xerial.snappy.lib.path=" + root + NATIVE + "\n-DZstdNativePath=" + root + NATIVE + "/" + ZSTD : ""; }
 
     private void copy(Path from, String to) throws IOException {
         Files.createDirectories(folder.resolve(to).getParent());

@@ -17,8 +17,8 @@ final class RootFolderIT {
         Containers.requireJdk();
         var root = RootFolder.fresh(folder.resolve("root"));
         Jdk.find(Optional.empty()).link(root.java());
-        root.addSystem();
         root.addNode(Distribution.of(Path.of("..")), List.of("kafka"));
+        root.addSystem();
         root.addEntities(List.of());
 
         var options = Files.writeString(folder.resolve("java.options"), root.options(root.folder() + "/"));

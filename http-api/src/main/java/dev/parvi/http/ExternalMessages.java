@@ -1,5 +1,9 @@
 package dev.parvi.http;
 
+import dev.parvi.entity.EntityCommand;
+import java.util.function.Function;
+import com.google.protobuf.MessageOrBuilder;
+import dev.parvi.http.routes.MethodRoute;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import dev.parvi.entity.EntityType;
@@ -46,18 +50,17 @@ public final class ExternalMessages {
      *
      * @throws IllegalArgumentException with the reason for the sender
      */
-    public Message request(EntityType.Method method, byte[] bytes, Format format) {
+    public Message request(EntityType<?, ?> type, EntityType.Method method, byte[] bytes, Format format, Function<MessageOrBuilder, String> idOf) {
         var request = method.request();
         try {
-            return requests.ofBytes(bytes, format.body, shape(request), request);
+            return requests.ofBytes(bytes, format.body, shape(request), request, MethodRoute.idField(type, method), read -> RequestPath.requireId(idOf.apply(read), limits));
         } catch (Refusal refusal) {
             throw new IllegalArgumentException(refusal.problem().detail(), refusal);
         }
     }
 
-    /** Throws a {@link Refusal} unless the HTTP server would accept this request in binary form. */
-    void requireValid(EntityType.Method method, Message request) {
-        var expected = method.request();
+    /** Returns the request as the HTTP server would pass it on, or throws its {@link Refusal}. */
+Message requireValid(EntityCommand command) { var request = command.request(); var expected = command.method().request();
         if (request.getClass() != expected.getClass())
             throw Refusal.of(
                     ProblemKind.INVALID_BODY,
@@ -67,21 +70,9 @@ public final class ExternalMessages {
                     ProblemKind.BODY_TOO_LARGE,
                     "the request has " + request.getSerializedSize() + " bytes, and parvi.http.body-bytes-max allows "
                             + limits.bodyBytesMax());
-        requests.ofBytes(request.toByteArray(), BodyFormat.PROTOBUF, shape(expected), expected);
-    }
+        return requests.ofBytes(request.toByteArray(), BodyFormat.PROTOBUF, shape(expected), expected, MethodRoute.idField(command.type(), command.method()), read -> command.id()); }
 
-    /**
-     * Returns the id if it is valid.
-     *
-     * @throws IllegalArgumentException with the reason for the sender
-     */
-    public String requireId(String id) {
-        try {
-            return RequestPath.requireId(id, limits);
-        } catch (Refusal refusal) {
-            throw new IllegalArgumentException(refusal.problem().detail(), refusal);
-        }
-    }
+    
 
     /**
      * Returns the public part of an event, or an empty result if the whole event is private.

@@ -99,8 +99,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
                     Rejection.Code.UNIMPLEMENTED,
                     "this node has no entity type " + command.type() + " with the method "
                             + command.method().name()));
-        try {
-            requireValid(command);
+        EntityCommand valid; try { valid = requireValid(command);
         } catch (Refusal refusal) {
             metrics.onAnswered(refusal.problem().kind().code(), System.nanoTime() - startedNanos);
             return CompletableFuture.completedFuture(rejection(refusal.problem()));
@@ -108,7 +107,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
         var span = RequestSpan.begin(
                 command.type().name(), command.id(), command.method().name(), command.trace());
         var answer = new CompletableFuture<CommandOutcome>();
-        var unused = send(command.withTrace(span.traceparent()), startedNanos).thenAccept(outcome -> {
+        var unused = send(valid.withTrace(span.traceparent()), startedNanos).thenAccept(outcome -> {
             var word = EntityCalls.word(outcome);
             metrics.onAnswered(word, System.nanoTime() - startedNanos);
             span.end(word);
@@ -134,7 +133,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
         return entities.totals(request, groupBy, sums).whenCompleteAsync((totals, failure) -> {}, this::callBack);
     }
 
-    private void requireValid(EntityCommand command) {
+    private EntityCommand requireValid(EntityCommand command) {
         var limits = settings.limits();
         RequestPath.requireId(command.id(), limits);
         RequestPath.requireKey(command.idempotencyKey(), limits);
@@ -147,7 +146,7 @@ public final class LocalClient implements EntityClient, AutoCloseable {
                     "must have at most " + RequestHead.PRINCIPAL_LENGTH_MAX + " characters, and no control character");
         if (command.expectedRevision() < EntityCommand.ANY_REVISION)
             throw Refusal.ofField(ProblemKind.INVALID_HEADER, "revision", "must not be negative");
-        if (!command.method().isDeletion()) messages.requireValid(command.method(), command.request());
+        return command.method().isDeletion() ? command : command.withRequest(messages.requireValid(command));
     }
 
     private static Rejection rejection(HttpProblem problem) {

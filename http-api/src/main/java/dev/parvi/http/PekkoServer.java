@@ -1,5 +1,7 @@
 package dev.parvi.http;
 
+import org.apache.pekko.http.javadsl.model.Uri;
+
 import dev.parvi.http.exchange.Allow;
 import dev.parvi.http.exchange.HttpProblem;
 import dev.parvi.http.exchange.HttpSettings;
@@ -61,7 +63,9 @@ final class PekkoServer {
         var cached = new HashMap<String, Object>(CollectionConverters.asJava(pekko.headerValueCacheLimits()));
         NEVER_TWICE.forEach(name -> cached.put(name, 0));
         return (ParserSettings) pekko.withHeaderValueCacheLimits(cached)
-                .withMaxUriLength(limits.uriBytesMax())
+                // RequestPath refuses most of the further characters.
+.withUriParsingMode(Uri.RELAXED)
+.withMaxUriLength(limits.uriBytesMax())
                 // Node.js sends a body as one chunk.
                 .withMaxChunkSize(Math.max(pekko.maxChunkSize(), BodyReader.framedBytesMax(limits.bodyBytesMax())))
                 .withMaxHeaderValueLength(limits.headerBytesMax())

@@ -1,5 +1,6 @@
 package dev.parvi.http;
 
+import dev.parvi.http.exchange.HeaderText;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.http.admission.Client;
 import dev.parvi.http.calls.Callers;
@@ -39,9 +40,7 @@ import scala.concurrent.Future$;
  * complete, so that the next step runs at once on the same thread. Any step ends the request by throwing a {@link Refusal}.
  */
 final class RequestHandler implements BiFunction<HttpRequest, Client, Future<HttpResponse>> {
-    /** Must be a failure of this type: Pekko then responds with a 400 and reads nothing more from the connection. */
-    private static final EntityStreamException NOT_ASCII =
-            new EntityStreamException(new ErrorInfo("a header value contains a character that is not ASCII", ""));
+    private final String principalHeader;
 
     private final Routes routes;
     private final PageRequests pages;
@@ -65,7 +64,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
             AdmissionFilter admissionFilter,
             Callers callers,
             EntityHistory history) {
-        this.routes = routes;
+        this.principalHeader = settings.principalHeader();this.routes = routes;
         this.pages = pages;
         this.lookups = lookups;
         this.calls = calls;
@@ -79,7 +78,9 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
 
     @Override
     public Future<HttpResponse> apply(HttpRequest request, Client client) {
-        if (!RequestHead.isAscii(request)) return Future$.MODULE$.failed(NOT_ASCII);
+        var fault = HeaderText.faultOf(request, principalHeader, client.mayHideLineEnd());
+// After a failure of this type, Pekko responds with a 400 and reads nothing more from the connection.
+if (!fault.isEmpty()) return Future$.MODULE$.failed(new EntityStreamException(new ErrorInfo(fault, "")));
         var answer = new PendingAnswer(request, client, responses);
         return give(
                 request,
@@ -102,7 +103,7 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
             throw Refusal.of(
                     bad.isTooLarge() ? ProblemKind.HEADERS_TOO_LARGE : ProblemKind.INVALID_HEADER, bad.reason());
         });
-        RequestPath.requireNoDotSegments(RequestHead.rawTarget(request));
+        RequestPath.requirePlain(RequestHead.rawTarget(request));
         cors.requireKnownPage(request);
         return rpcs.respond(request, protocol, hasTrailers, answer);
     }
@@ -122,12 +123,12 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
     private CompletableFuture<HttpResponse> respond(HttpRequest request, PendingAnswer answer) {
         callers.recognize(request, answer);
         admissionFilter.requireRate(request, answer);
-        RequestPath.requireNoDotSegments(RequestHead.rawTarget(request));
+        RequestPath.requirePlain(RequestHead.rawTarget(request));
         if (Allow.isAsked(request)) return withoutBody(request, answer, pages.options(request));
         cors.requireKnownPage(request);
 
         var destination = PageRequests.isRoot(request) ? null : routes.find(request);
-        if (destination == null) return CompletableFuture.completedFuture(pages.show(request));
+        if (destination == null) return CompletableFuture.completedFuture(pages.show(request, answer.pathPrefix()));
         if (destination instanceof Target target) answer.setTarget(target);
 
         return callers.signIn(request, destination, answer).thenCompose(signedIn -> {

@@ -11,10 +11,11 @@ record CallBatch(List<Item> items) {
      * @param isElsewhere whether the sender of a reply does not run the entity
      */
     record Item(long number, Object message, boolean isElsewhere) {
-        /** Covers the numbers and the names of the type, the method and the origin. */
+        /** Covers the numbers and the names of the type and the method. */
         private static final int FIXED_BYTES = 512;
 
         private static final int CHAR_BYTES_MAX = 3;
+private static final int FIELD_BYTES = 5;
 
         Item(long number, Object message) {
             this(number, message, false);
@@ -28,7 +29,7 @@ record CallBatch(List<Item> items) {
                         + bytes(command.id())
                         + bytes(command.idempotencyKey())
                         + bytes(command.principal())
-                        + bytes(command.trace());
+                        + bytes(command.trace()) + bytes(command.origin().text()) + bytes(command.causeKey()) + command.step().size() + command.roles().stream().mapToInt(role -> FIELD_BYTES + bytes(role)).sum();
             var reply = (EntityReply) message;
             int outcome = reply.outcome()
                     .fold(

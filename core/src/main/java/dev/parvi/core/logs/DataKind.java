@@ -30,6 +30,7 @@ public enum DataKind {
     CONSUMERS(        ".consumers",            About.STORE,     Copy.CATALOG,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     SCHEMAS(          ".schema",               About.STORE,     Copy.CATALOG,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     RPCS(             ".rpcs",                 About.STORE,     Copy.CATALOG,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
+    TOPICS(           ".topics/",              About.STORE,     Copy.ENTRIES,  Restore.AS_COPIED,       Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     INDEXES(          ".indexes",              About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     ROSTER(           ".members",              About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),
     CLUSTER(          ".cluster",              About.STORE,     Copy.NONE,     Restore.ANEW,            Rule.KEPT,         Rule.KEPT,         Rule.KEPT),

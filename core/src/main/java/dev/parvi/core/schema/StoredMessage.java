@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
  * @param revision the number of versions that were stored so far
  * @param message the default instance if there is none yet
  */
-record StoredMessage<M extends Message>(String entity, long revision, M message) {
+public record StoredMessage<M extends Message>(String entity, long revision, M message) {
     @SuppressWarnings("unchecked")
-    static <M extends Message> CompletableFuture<StoredMessage<M>> read(EventStore store, String entity, M empty) {
+    public static <M extends Message> CompletableFuture<StoredMessage<M>> read(EventStore store, String entity, M empty) {
         return store.head(entity).thenCompose(head -> {
             if (head == 0) return CompletableFuture.completedFuture(new StoredMessage<>(entity, 0, empty));
             var last = new ArrayList<StoredEvent>(1);
@@ -38,7 +38,7 @@ record StoredMessage<M extends Message>(String entity, long revision, M message)
     }
 
     /** Stores the next version. Returns false, and stores nothing, if another node has stored one in the meantime. */
-    boolean replace(EventStore store, M next) {
+    public boolean replace(EventStore store, M next) {
         if (StoreReads.get(store.recover(entity)) != revision) return false;
         var append = new Append(
                 entity, revision, UUID.randomUUID().toString(), List.of(StoredEvents.toRecord(next, Instant.now())));

@@ -1,5 +1,6 @@
 package dev.parvi.http.calls;
 
+import java.util.function.Function;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -46,8 +47,7 @@ public final class RequestMessages {
     public Message ofParameters(HttpRequest request, Target target) {
         var message = target.route().method().request().newBuilderForType();
         readParameters(request, target, message);
-        readPath(target, message);
-        return complete(message, ProblemKind.INVALID_PARAMETER);
+        readPath(target, message); return complete(target, message, ProblemKind.INVALID_PARAMETER);
     }
 
     /**
@@ -57,8 +57,7 @@ public final class RequestMessages {
     public Message empty(Target target, String parameter) {
         try {
             var message = target.route().method().request().newBuilderForType();
-            readId(target, message);
-            return complete(message, ProblemKind.INVALID_PARAMETER);
+            return complete(target, message, ProblemKind.INVALID_PARAMETER);
         } catch (Refusal refusal) {
             throw notEmpty(target.route(), parameter, refusal);
         }
@@ -67,7 +66,7 @@ public final class RequestMessages {
     /** Throws like {@link #empty} if that would refuse any id. */
     public void requireEmptyFits(MethodRoute route, String parameter) {
         try {
-            complete(route.method().request().newBuilderForType(), ProblemKind.INVALID_PARAMETER);
+            validate(route.method().request().newBuilderForType(), ProblemKind.INVALID_PARAMETER);
         } catch (Refusal refusal) {
             var id = route.idField();
             if (id == null
@@ -100,8 +99,7 @@ public final class RequestMessages {
             else readBinaryField(body, field, message);
         }
         if (chosen != null && chosen.binding().hasParameters()) readParameters(request, target, message);
-        readPath(target, message);
-        return complete(message, ProblemKind.INVALID_BODY);
+        readPath(target, message); return complete(target, message, ProblemKind.INVALID_BODY);
     }
 
     /** Reads a request that is one whole message, as in gRPC and Connect. */
@@ -109,29 +107,27 @@ public final class RequestMessages {
         var message = target.route().method().request().newBuilderForType();
         if (format != BodyFormat.JSON) readBinary(bytes, message);
         else if (bytes.length > 0) readJson(bytes, null, target.route(), message);
-        readId(target, message);
-        return complete(message, ProblemKind.INVALID_BODY);
+        return complete(target, message, ProblemKind.INVALID_BODY);
     }
 
-    /** Does for a request without a custom path what {@link #readPath} does with the id. */
-    private static void readId(Target target, Message.Builder message) {
-        var field = target.route().idField();
-        if (field == null) return;
-        var sent = valueAt(field.getName(), message);
-        if (sent != null && !sent.equals(target.id()))
-            throw Refusal.ofField(
-                    ProblemKind.INVALID_BODY,
-                    field.getName(),
-                    "is not " + Text.shortened(target.id()) + ", the id of the entity");
-        message.setField(field, target.id());
-    }
+    
+    
 
-    /** Reads a request that did not come over HTTP. */
-    public Message ofBytes(byte[] bytes, BodyFormat format, MessageShape shape, Message prototype) {
+private static void readId(@Nullable FieldDescriptor field, String id, Message.Builder message) {
+if (field == null) return;
+var sent = valueAt(field.getName(), message);
+if (sent != null && !sent.equals(id)) throw Refusal.ofField(ProblemKind.INVALID_BODY, field.getName(), "is not " + Text.shortened(id) + ", the id of the entity");
+message.setField(field, id); }
+
+    /**
+ * Reads a request that did not come over HTTP.
+ *
+ * @param idOf returns the id of the entity, which may be in any field of the request
+ */
+public Message ofBytes(byte[] bytes, BodyFormat format, MessageShape shape, Message prototype, @Nullable FieldDescriptor idField, Function<MessageOrBuilder, String> idOf) {
         var message = prototype.newBuilderForType();
         if (format != BodyFormat.JSON) readBinary(bytes, message);
-        else reading(ProblemKind.INVALID_BODY, () -> codecs.readJson(bytes, shape, message));
-        return complete(message, ProblemKind.INVALID_BODY);
+        else reading(ProblemKind.INVALID_BODY, () -> codecs.readJson(bytes, shape, message)); return complete(idField, idOf.apply(message), message, ProblemKind.INVALID_BODY);
     }
 
     private void readParameters(HttpRequest request, Target target, Message.Builder message) {
@@ -222,7 +218,12 @@ public final class RequestMessages {
         }
     }
 
-    private Message complete(Message.Builder message, ProblemKind kind) {
+    private Message complete(Target target, Message.Builder message, ProblemKind kind) { return complete(target.route().idField(), target.id(), message, kind); }
+
+/** The last step of every request, whichever way it has come. */
+private Message complete(@Nullable FieldDescriptor idField, String id, Message.Builder message, ProblemKind kind) { readId(idField, id, message); return validate(message, kind); }
+
+private Message validate(Message.Builder message, ProblemKind kind) {
         if (!message.isInitialized())
             throw Refusal.ofField(kind, message.findInitializationErrors().get(0), "is required");
         var complete = message.build();

@@ -41,7 +41,11 @@ public record RequestHead(
     private static final long NANOS = 1_000_000_000L;
     private static final int REVISION_DIGITS_MAX = 18;
     private static final Pattern MIN_REVISION = Pattern.compile("(?:W/(?=\"))?(\"?)(\\d{1,18})\\1");
-    private static final Pattern ASYNC = Pattern.compile("(?i)(^|,)\\s*respond-async\\s*($|[,;])");
+    
+/** What Apache, Caddy and Jetty add to the tag of a response that they compress. */
+private static final Pattern COMPRESSED_TAG = Pattern.compile("(?:--?(?:gzip|br|zstd|deflate)|;gzip){1,2}(?=\")");
+
+private static final Pattern ASYNC = Pattern.compile("(?i)(^|,)\\s*respond-async\\s*($|[,;])");
     private static final Pattern WAIT = Pattern.compile("(?i)(?:^|,)\\s*wait\\s*=\\s*\"?(\\d{1,9})");
     public static final int PRINCIPAL_LENGTH_MAX = 256;
 
@@ -57,23 +61,7 @@ public record RequestHead(
         return reader.toHead(deadline);
     }
 
-    /**
-     * Returns false if a header value is not ASCII. Pekko HTTP 1.3 accepts a byte that starts a UTF-8 character together with the bytes
-     * that follow, even a line end. The next header then becomes part of the value. If this is a Content-Length that a proxy in front has
-     * evaluated, the body is parsed as a separate request.
-     */
-    public static boolean isAscii(HttpRequest request) {
-        var headers = headers(request).iterator();
-        while (headers.hasNext())
-            if (headers.next() instanceof RawHeader header && !isAscii(header.value())) return false;
-        return request.entity().contentType().mediaType().params().isEmpty()
-                || isAscii(request.entity().contentType().value());
-    }
-
-    private static boolean isAscii(String value) {
-        for (var i = 0; i < value.length(); i++) if (value.charAt(i) > '~') return false;
-        return true;
-    }
+    
 
     /** Returns the request target as it was sent. Pekko resolves dot segments in the parsed path. */
     public static String rawTarget(HttpRequest request) {
@@ -251,6 +239,7 @@ public record RequestHead(
     private static final class Reader {
         private final HttpSettings settings;
         private String key = "";
+private String otherKey = "";
         private String ifMatch = "";
         private String minRevision = "";
         private String ifNoneMatch = "";
@@ -271,9 +260,10 @@ public record RequestHead(
             if (header.lowercaseName().equals(settings.principalHeader())) principal = single(header, principal);
             switch (header.lowercaseName()) {
                 case "idempotency-key" -> key = single(header, key);
-                case "if-match" -> ifMatch = single(header, ifMatch);
-                case "min-revision" -> minRevision = single(header, minRevision);
-                case "if-none-match" -> ifNoneMatch = joined(ifNoneMatch, header.value());
+                case "x-idempotency-key" -> otherKey = joined(otherKey, header.value());
+case "if-match" -> ifMatch = originalTags(single(header, ifMatch));
+                case "min-revision" -> minRevision = originalTags(single(header, minRevision));
+                case "if-none-match" -> ifNoneMatch = joined(ifNoneMatch, originalTags(header.value()));
                 case "request-timeout" -> requestTimeout = single(header, requestTimeout);
                 case "traceparent" -> trace = Traceparent.valid(header.value());
                 case "last-event-id" -> lastEventId = single(header, lastEventId);
@@ -290,12 +280,15 @@ public record RequestHead(
             return header.value();
         }
 
-        private static String joined(String before, String value) {
+        private static String originalTags(String tags) { return COMPRESSED_TAG.matcher(tags).replaceAll(""); }
+
+private static String joined(String before, String value) {
             return before.isEmpty() ? value : before + "," + value;
         }
 
         RequestHead toHead(Optional<Duration> deadline) {
-            requireValid("Idempotency-Key", key, settings.limits().keyLengthMax());
+            if (key.isEmpty()) key = otherKey;
+requireValid("Idempotency-Key", key, settings.limits().keyLengthMax());
             requireValid(settings.principalHeader(), principal, PRINCIPAL_LENGTH_MAX);
             return new RequestHead(
                     key,

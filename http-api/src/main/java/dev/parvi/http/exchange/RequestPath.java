@@ -55,7 +55,13 @@ public final class RequestPath {
         return rest.startsWithSegment() ? rest.head().toString() : "";
     }
 
-    /** Refuses the segments {@code .} and {@code ..}, escaped or not, because clients that send them expect them to be resolved. */
+    /** Refuses dot segments, and characters that a URL must escape. Proxies that remove a prefix pass brackets and bars on decoded. */
+public static void requirePlain(String rawTarget) {
+for (var i = 0; i < rawTarget.length(); i++) if ("\"<>\\^`{}".indexOf(rawTarget.charAt(i)) >= 0)
+throw Refusal.of(ProblemKind.MALFORMED_REQUEST, "Illegal request-target: the character " + rawTarget.charAt(i) + " must be escaped");
+requireNoDotSegments(rawTarget); }
+
+/** Refuses the segments {@code .} and {@code ..}, escaped or not, because clients that send them expect them to be resolved. */
     public static void requireNoDotSegments(String rawTarget) {
         var end = rawTarget.indexOf('?');
         if (end < 0) end = rawTarget.length();
@@ -98,9 +104,9 @@ public final class RequestPath {
     }
 
     /** Returns the path of a command's outcome, or empty if a path cannot contain the key. */
-    public static String ofOutcome(EntityType<?, ?> type, String id, String key) {
+    public static String ofOutcome(String prefix, EntityType<?, ?> type, String id, String key) {
         if (key.equals(".") || key.equals("..")) return "";
-        return ofEntity(type, id) + "/" + ReservedPaths.COMMANDS + "/" + encoded(key);
+        return prefix + ofEntity(type, id) + "/" + ReservedPaths.COMMANDS + "/" + encoded(key);
     }
 
     private static String encoded(String segment) {

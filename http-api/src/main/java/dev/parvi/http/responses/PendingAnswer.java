@@ -46,7 +46,10 @@ public final class PendingAnswer {
         return promise.future();
     }
 
-    Client client() {
+    /** Returns what must precede a path of this node in the response. */
+public String pathPrefix() { return filter.pathPrefix(request, client); }
+
+Client client() {
         return client;
     }
 

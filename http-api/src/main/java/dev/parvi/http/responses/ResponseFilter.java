@@ -1,5 +1,7 @@
 package dev.parvi.http.responses;
 
+import dev.parvi.http.admission.Client;
+import dev.parvi.http.exchange.RequestPath;
 import dev.parvi.http.exchange.Cors;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.exchange.RequestHead;
@@ -40,7 +42,9 @@ public final class ResponseFilter {
         this.gzip = new Gzip(settings.gzipBytesMin());
     }
 
-    /** Closes each connection after its next response. */
+    String pathPrefix(HttpRequest request, Client client) { return settings.admission().proxies().prefixOf(client.address(), RequestHead.joined(request, "x-forwarded-prefix"), RequestPath.raw(request)); }
+
+/** Closes each connection after its next response. */
     public void closeConnections() {
         closing = true;
     }

@@ -41,11 +41,15 @@ public record MethodRoute(
                 new RawHeader("Cache-Control", rpc == null ? CacheControl.OF_A_COMMAND : CacheControl.of(rpc)),
                 MessageShape.of(method.request().getDescriptorForType(), shapes),
                 MessageShape.of(method.reply().getDescriptorForType(), shapes),
-                rpc == null ? null : HttpRules.idField(rpc, type.idVariable()),
+                idField(type, method),
                 RequestMetrics.of(type.name(), method.name()));
     }
 
-    /** Returns the allowed HTTP methods. */
+    public static @Nullable FieldDescriptor idField(EntityType<?, ?> type, EntityType.Method method) {
+var rpc = type.service().findMethodByName(method.name());
+return rpc == null ? null : HttpRules.idField(rpc, type.idVariable()); }
+
+/** Returns the allowed HTTP methods. */
     Allow allow() {
         return method.isQuery() ? Allow.QUERY : Allow.COMMAND;
     }

@@ -49,6 +49,7 @@ final class Connection implements Client {
     private volatile boolean hasReceivedAll;
     private volatile boolean isMultiplexed;
     private final UnreadResponses unread;
+private final SwallowedLineEnds lineEnds = new SwallowedLineEnds();
     private int open;
 
     Connection(InetAddress address, ConnectionSettings settings, IntConsumer onUnreadBytes, long nowNanos) {
@@ -64,7 +65,11 @@ final class Connection implements Client {
         return address;
     }
 
-    Source source() {
+    @Override public boolean mayHideLineEnd() { return lineEnds.isFound(); }
+
+SwallowedLineEnds lineEnds() { return lineEnds; }
+
+Source source() {
         return source;
     }
 

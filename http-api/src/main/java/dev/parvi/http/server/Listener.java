@@ -1,5 +1,7 @@
 package dev.parvi.http.server;
 
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
+
 import dev.parvi.http.admission.Client;
 import dev.parvi.http.admission.Counters;
 import dev.parvi.http.tls.TlsSettings;
@@ -155,7 +157,7 @@ public final class Listener {
                         connection.unread().add(part.bytes().length());
                     return out;
                 },
-                in -> in);
+                in -> { if (in instanceof SessionBytes part) connection.lineEnds().scan(part.bytes()); return in; });
         try {
             var network = transport.atop(guard).join(Flow.fromGraph(socket));
             var graph = http2 != null

@@ -144,7 +144,7 @@ public final class EventStreams {
     private Source<ByteString, NotUsed> follow(EntityType<?, ?> type, String id, long after, ByteString snapshot) {
         // The snapshot is released when it is sent, because the stream can stay open for a long time.
         var first = new AtomicReference<>(snapshot);
-        return stream(() -> {
+        return stream("", () -> {
             var follower = enter(type, id);
             var frames = Source.unfoldAsync(after, last -> {
                 var unsent = first.getAndSet(ByteString.emptyByteString());
@@ -158,12 +158,12 @@ public final class EventStreams {
 
     /** Streams the events of all entities of a type after a cursor, then new ones. */
     private Source<ByteString, NotUsed> follow(EntityType<?, ?> type, String cursor) {
-        return stream(() -> new Opened(Source.unfoldAsync(cursor, last -> nextChanges(type, last)), () -> {}));
+        return stream(cursor, () -> new Opened(Source.unfoldAsync(cursor, last -> nextChanges(type, last)), () -> {}));
     }
 
     /** Makes frames one of the streams of this node, which stays open until that ends them. */
     public Source<ByteString, NotUsed> untilEnd(Source<ByteString, NotUsed> frames) {
-        return stream(() -> endless(frames));
+        return stream("", () -> endless(frames));
     }
 
     /** Like {@link #untilEnd(Source)}, for other messages than server-sent events. */
@@ -206,8 +206,7 @@ public final class EventStreams {
                 .mapMaterializedValue(any -> NotUsed.getInstance());
     }
 
-    private Source<ByteString, NotUsed> stream(Opening opening) {
-        return Source.single(EventText.retry(RETRY.toMillis()))
+    private Source<ByteString, NotUsed> stream(String cursor, Opening opening) { return Source.single(EventText.retry(RETRY.toMillis(), cursor))
                 .concatLazy(counted(opening))
                 .concatLazy(Source.single(EventText.retry(RETRY_ELSEWHERE.toMillis())))
                 .keepAlive(settings.heartbeat(), EventText::heartbeat);

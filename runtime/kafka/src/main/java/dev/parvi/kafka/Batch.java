@@ -14,16 +14,21 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 final class Batch {
     private final List<ConsumerRecord<byte[], byte[]>> records;
     private final OffsetAndMetadata next;
+private final String keySuffix;
     private final Collection<DeadLetter> deadLetters = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private volatile boolean isClosed;
     private volatile boolean isIncomplete;
     private volatile long progressNanos = System.nanoTime();
 
-    Batch(List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next) {
-        this.records = records;
-        this.next = next;
-    }
+    Batch(List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next, String keySuffix) { this.records = records; this.next = next; this.keySuffix = keySuffix; }
+
+/**
+ * Returns a text that identifies a record forever. The time is part of it, because another record can get the same offset after Kafka has lost
+ * records. The suffix distinguishes a topic that was created again.
+ */
+String keyOf(ConsumerRecord<byte[], byte[]> record) {
+return "kafka/" + record.topic() + "/" + record.partition() + "/" + record.offset() + "/" + record.timestamp() + keySuffix; }
 
     List<ConsumerRecord<byte[], byte[]>> records() {
         return records;

@@ -1,5 +1,9 @@
 package dev.parvi.kafka;
 
+import java.util.function.Function;
+import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.ByteString;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -56,15 +60,16 @@ final class CommandMapping implements RecordMapping {
     @Override
     public Work of(ConsumerRecord<byte[], byte[]> record) {
         if (record.value() == null) throw new IllegalArgumentException("the record has no value");
-        var request = request(record.value());
-        var id = messages.requireId(idField == null ? key(record) : (String) request.getField(idField));
+        Function<MessageOrBuilder, String> idOf = read -> idField == null ? key(record) : (String) read.getField(idField);
+var request = request(record.value(), idOf);
+var id = idOf.apply(request);
         return new Work(new EntityName(type.name(), id).text(), entities -> send(entities, id, request));
     }
 
-    private Message request(byte[] value) {
-        if (!RegistryHeader.isIn(value)) return messages.request(method, value, in.format());
+    private Message request(byte[] value, Function<MessageOrBuilder, String> idOf) {
+        if (!RegistryHeader.isIn(value)) return messages.request(type, method, value, in.format(), idOf);
         try {
-            return messages.request(method, RegistryHeader.skip(value, in.format()), in.format());
+            return messages.request(type, method, RegistryHeader.skip(value, in.format(), method.request().getDescriptorForType()), in.format(), idOf);
         } catch (IllegalArgumentException unreadable) {
             throw new IllegalArgumentException(
                     "after the header of a schema registry: " + unreadable.getMessage(), unreadable);
@@ -77,7 +82,9 @@ final class CommandMapping implements RecordMapping {
             throw new IllegalArgumentException(
                     "the key is not text, but a number or in the format of a schema registry;"
                             + " take the id from a field of the request");
-        return new String(record.key(), UTF_8);
+        var key = ByteString.copyFrom(record.key());
+if (!key.isValidUtf8()) throw new IllegalArgumentException("the key is not text in UTF-8");
+return key.toStringUtf8();
     }
 
     private CompletableFuture<CommandOutcome> send(EntityClient entities, String id, Message request) {

@@ -1,5 +1,11 @@
 package dev.parvi.kafka;
 
+import java.util.ArrayList;
+import org.apache.kafka.common.InvalidRecordException;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+
 import dev.parvi.tasks.Daemons;
 import java.time.Duration;
 import java.util.Collection;
@@ -27,6 +33,7 @@ final class DeadLetters implements AutoCloseable {
 
     private final ClientProperties properties;
     private final String topic;
+private final Predicate<String> isInCircle;
     /** Each producer ends the transaction of the previous one. That of a node that was killed ends after its timeout. */
     private final String id = "parvi-" + UUID.randomUUID();
 
@@ -35,7 +42,11 @@ final class DeadLetters implements AutoCloseable {
     private @Nullable KafkaProducer<byte[], byte[]> producer;
     private volatile boolean isClosed;
 
-    DeadLetters(ClientProperties properties, String topic) {
+    /** A compacted topic refuses records without a key. */
+private boolean needsKeys;
+
+/** @param isInCircle whether the dead letters of a topic would return to it */
+DeadLetters(ClientProperties properties, String topic, Predicate<String> isInCircle) { this.isInCircle = isInCircle;
         this.properties = properties;
         this.topic = topic;
     }
@@ -57,14 +68,11 @@ final class DeadLetters implements AutoCloseable {
             Map<TopicPartition, OffsetAndMetadata> offsets,
             ConsumerGroupMetadata group) {
         if (isClosed) throw new IllegalStateException("the node has left the consumer group");
-        try {
-            writeOnce(letters, offsets, group);
-        } catch (KafkaException failure) {
-            if (KafkaFailures.causes(failure).stream().noneMatch(RecordTooLargeException.class::isInstance))
-                throw failure;
-            // Otherwise the partition would never advance.
-            writeOnce(letters.stream().map(DeadLetter::shortened).toList(), offsets, group);
-        }
+        var written = new ArrayList<>(letters);
+written.removeIf(this::wouldReturn);
+while (!tryToWrite(written, offsets, group)) if (isClosed) throw new IllegalStateException("the node has left the consumer group");
+for (var letter : letters) if (wouldReturn(letter))
+LOG.warn("The record at offset {} of {}-{} has no effect, and is not written back to {}: {}", letter.record().offset(), letter.record().topic(), letter.record().partition(), topic, letter.reason());
         var last = letters.iterator().next();
         LOG.warn(
                 "{} records became dead letters; one of {}, offset {}: {}",
@@ -74,27 +82,38 @@ final class DeadLetters implements AutoCloseable {
                 last.reason());
     }
 
-    private void writeOnce(
-            Collection<DeadLetter> letters,
-            Map<TopicPartition, OffsetAndMetadata> offsets,
-            ConsumerGroupMetadata group) {
-        try {
+    private boolean wouldReturn(DeadLetter letter) {
+var origin = letter.record().topic();
+return origin.equals(topic) || letter.isRepeated() && isInCircle.test(origin); }
+
+/** Returns false if the topic has refused a letter, which is then changed for the next attempt. */
+private boolean tryToWrite(List<DeadLetter> letters, Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group) {
+var largest = 0L;
+try {
             var writer = producer();
             // Each record would wait for a missing topic again.
             writer.partitionsFor(topic);
             writer.beginTransaction();
             for (var letter : letters) {
-                // A failure ends the transaction, which reports it.
-                var unused = writer.send(letter.to(topic));
+                var sent = writer.send(letter.to(topic, needsKeys));
+// A failure ends the transaction and all of its records, so only a wait shows which size has caused it.
+if (letter.bytes() <= largest) continue;
+largest = letter.bytes();
+KafkaFailures.await(sent);
             }
             writer.sendOffsetsToTransaction(offsets, group);
-            writer.commitTransaction();
-        } catch (RuntimeException | Error failure) {
-            abort(failure);
-            disconnect();
-            throw failure;
-        }
-    }
+            writer.commitTransaction(); return true;
+} catch (RuntimeException | Error failure) { abort(failure); disconnect();
+if (adapt(letters, largest, KafkaFailures.causes(failure))) return false;
+throw failure; } }
+
+/** Returns whether another attempt may succeed. */
+private boolean adapt(List<DeadLetter> letters, long refusedBytes, List<Throwable> causes) {
+if (!needsKeys && causes.stream().anyMatch(InvalidRecordException.class::isInstance)) { needsKeys = true; return true; }
+var isTooLarge = causes.stream().anyMatch(cause -> cause instanceof RecordTooLargeException || cause instanceof RecordBatchTooLargeException);
+if (!isTooLarge || refusedBytes == 0) return false;
+letters.replaceAll(letter -> letter.bytes() < refusedBytes ? letter : letter.shortened());
+return true; }
 
     /** Readers of the topic would wait for an open transaction. */
     private void abort(Throwable cause) {

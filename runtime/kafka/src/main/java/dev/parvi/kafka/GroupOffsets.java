@@ -1,78 +1,109 @@
 package dev.parvi.kafka;
 
-import static java.util.Objects.requireNonNull;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import static java.util.Objects.requireNonNull;
 import dev.parvi.protobuf.StoreRole;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Adds an {@link OffsetHistory} to the offsets of one member, and goes back in it after a restore. For the thread of the consumer. */
+/**
+ * Decides where the partitions of one member are read, and adds an {@link OffsetHistory} to their offsets. Kafka's consumer never resets an offset by
+ * itself, because it would do so in silence. For the thread of the consumer.
+ */
 final class GroupOffsets {
     private static final Logger LOG = LoggerFactory.getLogger(GroupOffsets.class);
 
     private final Consumer<?, ?> consumer;
+    private final MemberTopics topics;
     private final StoreRole store;
-
-    /** A partition without a committed offset has none until its first batch. */
     private final Map<TopicPartition, OffsetHistory> histories = new HashMap<>();
+    private final Map<TopicPartition, OffsetAndMetadata> moved = new HashMap<>();
 
-    GroupOffsets(Consumer<?, ?> consumer, StoreRole store) {
-        this.consumer = consumer;
-        this.store = store;
-    }
+    GroupOffsets(Consumer<?, ?> consumer, MemberTopics topics, StoreRole store) { this.consumer = consumer; this.topics = topics; this.store = store; }
 
     void onAssigned(Collection<TopicPartition> partitions) {
         if (partitions.isEmpty()) return;
-        histories.keySet().removeAll(partitions);
-        consumer.committed(Set.copyOf(partitions)).forEach((partition, committed) -> {
-            if (committed != null) histories.put(partition, resume(partition, committed));
+        var versions = partitions.stream().collect(Collectors.toMap(each -> each, each -> topics.versionOf(each.topic())));
+        var committed = consumer.committed(Set.copyOf(partitions));
+        versions.forEach((partition, version) -> {
+            var offset = committed.get(partition);
+            var isNew = offset == null || OffsetHistory.parse(offset.metadata()).filter(history -> version.replaces(history.topic())).isPresent();
+            histories.put(partition, isNew ? begin(partition) : resume(partition, requireNonNull(offset)));
         });
     }
 
-    /** The offset is committed with the first batch. Until then, the next owner of the partition goes back too. */
+    private OffsetHistory begin(TopicPartition partition) {
+        if (topics.stopsAtGaps()) throw new NoOffsetForPartitionException(partition);
+var offset = topics.startOf(partition);
+        move(partition, offset);
+        return new OffsetHistory(store.getGeneration(), List.of(new OffsetHistory.Point(0, offset)));
+    }
+
     private OffsetHistory resume(TopicPartition partition, OffsetAndMetadata committed) {
         var history = OffsetHistory.parse(committed.metadata()).orElse(null);
         if (history == null) {
             if (store.getGeneration() != 0)
-                LOG.warn(
-                        "{} continues at offset {}, which an operator or an earlier release has committed. Records before it are not read again for the restored store",
-                        partition,
-                        committed.offset());
+                LOG.warn("{} continues at offset {}, which an operator or an earlier release has committed. Records before it are not read again for the restored store", partition, committed.offset());
             return new OffsetHistory(store.getGeneration(), List.of());
         }
         if (history.generation() == store.getGeneration()) return history;
         var restored = history.restoredIn(store);
-        var first = requireNonNull(consumer.beginningOffsets(List.of(partition)).get(partition));
-        var offset = Math.max(first, Math.min(restored.lastOffset(), committed.offset()));
-        LOG.info(
-                "{} goes back from offset {} to {}, because the store was restored",
-                partition,
-                committed.offset(),
-                offset);
-        consumer.seek(partition, offset);
+        var offset = Math.min(restored.lastOffset(), committed.offset());
+        LOG.info("{} goes back from offset {} to {}, because the store was restored", partition, committed.offset(), offset);
+        move(partition, offset);
         return restored;
     }
 
-    void onReceived(TopicPartition partition, Batch batch) {
-        histories.computeIfAbsent(
-                partition,
-                first -> new OffsetHistory(
-                        store.getGeneration(),
-                        List.of(new OffsetHistory.Point(0, batch.begin().offset()))));
+    /** Reports the gaps, and continues with the first records that may be unread. */
+    void onOutOfRange(OffsetOutOfRangeException failure) {
+        var beginnings = consumer.beginningOffsets(failure.partitions());
+        var divergent = failure instanceof LogTruncationException truncated ? truncated.divergentOffsets() : Map.<TopicPartition, OffsetAndMetadata>of();
+        failure.offsetOutOfRangePartitions().forEach((partition, position) -> {
+            long first = requireNonNull(beginnings.get(partition));
+            if (position < first) {
+                topics.onGap(partition, "no longer has the " + (first - position) + " offsets from " + position + " to " + (first - 1) + ", which were to be read, and continues at " + first);
+                move(partition, first);
+            } else {
+                var known = divergent.get(partition);
+                var offset = known != null ? known.offset() : Math.max(first, Math.min(topics.startOf(partition), endOf(partition)));
+                topics.onGap(partition, "has lost its end, where offset " + position + " was next, and is read again from " + offset);
+                histories.put(partition, requireNonNull(histories.get(partition)).upTo(offset));
+                move(partition, offset);
+            }
+        });
+    }
+
+    private long endOf(TopicPartition partition) { return requireNonNull(consumer.endOffsets(List.of(partition)).get(partition)); }
+
+    private void move(TopicPartition partition, long offset) {
+        consumer.seek(partition, offset);
+        moved.put(partition, new OffsetAndMetadata(offset));
+    }
+
+    /** Returns the offsets that were chosen since the last call. They should be committed at once, because the lag is counted from there. */
+    Map<TopicPartition, OffsetAndMetadata> takeMoved() {
+        var all = new HashMap<>(moved);
+        moved.clear();
+        all.keySet().retainAll(consumer.assignment());
+        return all;
     }
 
     /** Returns what to commit when all records before the offset have their outcomes. */
     OffsetAndMetadata toCommit(TopicPartition partition, OffsetAndMetadata offset) {
         var history = requireNonNull(histories.get(partition)).with(offset.offset(), System.currentTimeMillis());
         histories.put(partition, history);
-        return new OffsetAndMetadata(offset.offset(), offset.leaderEpoch(), history.text());
+        return new OffsetAndMetadata(offset.offset(), offset.leaderEpoch(), history.of(topics.versionOf(partition.topic()).tag()).text());
     }
 }

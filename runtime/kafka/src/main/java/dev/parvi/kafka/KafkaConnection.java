@@ -1,5 +1,9 @@
 package dev.parvi.kafka;
 
+import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.Risk;
+import java.util.stream.Stream;
+import dev.parvi.metrics.TopicMetrics;
 import com.google.protobuf.Message;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -50,6 +54,7 @@ final class KafkaConnection implements Connector.Connection {
         this.settings = settings;
         this.properties = new ClientProperties(settings);
         properties.check();
+KafkaRisks.warn(settings);
         var types = new ArrayList<EntityType<?, ?>>();
         for (var entity : entities) types.add(entity.type());
         var messages = new ExternalMessages(types, http);
@@ -107,15 +112,21 @@ final class KafkaConnection implements Connector.Connection {
     }
 
     @Override
-    public void start(EntityClient entities, String cluster, StoreRole store) {
+    public void start(EntityClient entities, String cluster, EventStore store, StoreRole role) {
         this.cluster = settings.group().isEmpty() ? cluster : settings.group();
         var group = settings.group().isEmpty() ? "parvi-" + cluster : settings.group();
         if (check == null) check = new KafkaCheck(settings, properties, group);
         if (mappings.isEmpty() || receiver != null) return;
         var sender = new RecordSender(mappings, entities, handlers, callbacks);
-        receiver = RecordReceiver.start(
-                () -> new Membership(new KafkaConsumer<>(properties.ofConsumer(group)), deadLetters(), sender, store));
-    }
+        for (var topic : mappings.keySet()) { TopicMetrics.onCommitted(topic, 0, 0); TopicMetrics.onGaps(topic, 0); }
+receiver = RecordReceiver.start(() -> new MemberTopics(properties, store, group), topics -> {
+mappings.keySet().forEach(topics::begin);
+return new Membership(new KafkaConsumer<>(properties.ofConsumer(group)), deadLetters(), sender, topics, role); }); }
+
+@Override
+public List<Risk> risks(EventStore store) {
+var gaps = settings.in().stream().flatMap(in -> new StoredTopic(store, in.topic()).risks());
+return Stream.concat(KafkaRisks.of(settings).stream(), gaps).toList(); }
 
     /** Returns the writer for the dead letters of each topic. */
     private Map<String, DeadLetters> deadLetters() {
@@ -124,7 +135,7 @@ final class KafkaConnection implements Connector.Connection {
         for (var in : settings.in())
             byTopic.put(
                     in.topic(),
-                    distinct.computeIfAbsent(in.deadLetters(), topic -> new DeadLetters(properties, topic)));
+                    distinct.computeIfAbsent(in.deadLetters(), topic -> new DeadLetters(properties, topic, settings::isInCircle)));
         return byTopic;
     }
 

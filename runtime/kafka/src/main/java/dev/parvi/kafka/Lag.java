@@ -31,8 +31,10 @@ record Lag(Admin admin, String group) {
         for (var partition : partitions) {
             var position = handled.get(partition);
             var begin = requireNonNull(first.get(partition));
-            var next = position == null ? begin : Math.max(begin, position.offset());
-            lag.merge(partition.topic(), Math.max(0, requireNonNull(end.get(partition)) - next), Long::sum);
+            var last = requireNonNull(end.get(partition));
+// An offset beyond the end remains from a partition that has lost its records.
+var next = position == null || position.offset() > last ? begin : Math.max(begin, position.offset());
+lag.merge(partition.topic(), Math.max(0, last - next), Long::sum);
         }
         return lag;
     }
@@ -42,7 +44,8 @@ record Lag(Admin admin, String group) {
         var specs = new HashMap<TopicPartition, OffsetSpec>();
         for (var partition : partitions) specs.put(partition, spec);
         var offsets = new HashMap<TopicPartition, Long>();
-        admin.listOffsets(specs, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+        // Records behind an open transaction wait too.
+admin.listOffsets(specs, new ListOffsetsOptions(IsolationLevel.READ_UNCOMMITTED))
                 .all()
                 .get()
                 .forEach((partition, found) -> offsets.put(partition, found.offset()));

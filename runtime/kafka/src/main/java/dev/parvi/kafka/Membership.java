@@ -47,6 +47,8 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
     private final Map<String, DeadLetters> deadLetters;
     private final RecordSender sender;
     private final GroupOffsets offsets;
+private final MemberTopics topics;
+private final RecordFetcher fetcher;
     private final Map<TopicPartition, Batch> batches = new HashMap<>();
     /** The finished batches whose dead letters are not written yet. Their partitions wait, and nothing else does. */
     private final Map<TopicPartition, RejectedBatch> rejected = new HashMap<>();
@@ -58,23 +60,26 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
             Consumer<byte[], byte[]> consumer,
             Map<String, DeadLetters> deadLetters,
             RecordSender sender,
-            StoreRole store) {
+            MemberTopics topics, StoreRole store) {
         this.consumer = consumer;
         this.deadLetters = deadLetters;
         this.sender = sender;
-        this.offsets = new GroupOffsets(consumer, store);
-        sender.mappings().keySet().forEach(topic -> TopicMetrics.onCommitted(topic, 0, 0));
-        consumer.subscribe(sender.mappings().keySet(), this);
-    }
+        this.offsets = new GroupOffsets(consumer, topics, store);
+this.topics = topics;
+this.fetcher = new RecordFetcher(consumer, topics, offsets);
+consumer.subscribe(sender.mappings().keySet(), this); }
 
-    /** Receives records, and commits the batches that are finished. */
-    void advance() {
-        pauseBusy();
-        var received = consumer.poll(isBusy() ? POLL_BUSY : POLL);
-        var begun = new ArrayList<Batch>();
-        received.nextOffsets().forEach((partition, next) -> {
-            var batch = new Batch(received.records(partition), next);
-            offsets.onReceived(partition, batch);
+    /** Receives records, and commits the batches that are finished. Returns false if the node must join the group again. */
+boolean advance() {
+pauseBusy();
+var received = fetcher.poll(isBusy() ? POLL_BUSY : POLL).orElse(null);
+if (received == null) return false;
+var ends = offsets.takeMoved();
+ends.keySet().removeIf(partition -> batches.containsKey(partition) || rejected.containsKey(partition));
+ends.putAll(received.nextOffsets());
+var begun = new ArrayList<Batch>();
+ends.forEach((partition, next) -> {
+var batch = new Batch(received.records(partition), next, topics.versionOf(partition.topic()).keySuffix());
             batches.put(partition, batch);
             begun.add(batch);
         });
@@ -82,6 +87,7 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
         begun.forEach(batch -> sender.send(batch, this::isOwner));
         commitFinished(batches);
         rejected.values().removeIf(RejectedBatch::advance);
+return true;
     }
 
     private boolean isBusy() {
@@ -96,7 +102,7 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
                 .map(each -> "the partition " + each.getKey() + " waits at offset "
                         + each.getValue().begin().offset() + " for "
                         + (each.getValue().isFinished() ? "its commit" : "an entity, a handler or the consumer group"));
-        return Stream.concat(unwritten, slow).findFirst();
+        return Stream.concat(fetcher.problems(), Stream.concat(unwritten, slow)).findFirst();
     }
 
     /** Returns whether no other node can have received the partitions yet. */

@@ -1,5 +1,7 @@
 package dev.parvi.kafka;
 
+import org.apache.kafka.common.Uuid;
+
 import dev.parvi.protobuf.StoreRole;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,9 +15,10 @@ import java.util.stream.Collectors;
  * timestamps of records cannot replace it, because a record may be handled long after it was written.
  *
  * @param generation that of the store which has the outcomes of all records before the committed offset
+ * @param topic the {@linkplain #tagOf tag} of the topic's id, or 0. The text has it as a further first point, which earlier releases keep and pass over
  * @param points oldest first. The time 0 marks the offset at which the consumer group began
  */
-record OffsetHistory(long generation, List<Point> points) {
+record OffsetHistory(long generation, long topic, List<Point> points) {
     /** Allows for the differences between clocks. */
     static final Duration MARGIN = Duration.ofMinutes(10);
 
@@ -30,7 +33,21 @@ record OffsetHistory(long generation, List<Point> points) {
     /** All records before the offset had their outcomes at this time. */
     record Point(long millis, long offset) {}
 
-    /** Returns an empty result for an offset that an operator or an earlier release has committed. */
+    OffsetHistory(long generation, List<Point> points) { this(generation, 0, points); }
+
+/** Committed offsets contain the result, so it must never change. */
+static long tagOf(String topicId) { return Uuid.fromString(topicId).getLeastSignificantBits() & Long.MAX_VALUE >> 4; }
+
+/** Returns the history with this tag, and with the start that has to follow a tag. */
+OffsetHistory of(long tag) {
+var all = new ArrayList<>(points);
+if (all.isEmpty() || all.get(0).millis != 0) all.add(0, new Point(0, 0));
+return new OffsetHistory(generation, tag, List.copyOf(all)); }
+
+/** Returns the history of a partition that is read again from this offset. */
+OffsetHistory upTo(long offset) { return new OffsetHistory(generation, points.stream().filter(point -> point.offset <= offset).toList()); }
+
+/** Returns an empty result for an offset that an operator or an earlier release has committed. */
     static Optional<OffsetHistory> parse(String metadata) {
         if (!TEXT.matcher(metadata).matches()) return Optional.empty();
         var words = List.of(metadata.substring(START.length()).split(" ", -1));
@@ -39,12 +56,14 @@ record OffsetHistory(long generation, List<Point> points) {
                 .map(word -> word.split(":", -1))
                 .map(pair -> new Point(Long.parseLong(pair[0]), Long.parseLong(pair[1])))
                 .toList();
-        return Optional.of(new OffsetHistory(Long.parseLong(words.get(0)), points));
+        var generation = Long.parseLong(words.get(0));
+var hasTag = points.size() > 1 && points.get(1).millis == 0;
+return Optional.of(hasTag ? new OffsetHistory(generation, points.get(0).offset, points.subList(1, points.size())) : new OffsetHistory(generation, points));
     }
 
     String text() {
         return START
-                + generation
+                + generation + (topic == 0 ? "" : " 0:" + topic)
                 + points.stream()
                         .map(point -> " " + point.millis + ":" + point.offset)
                         .collect(Collectors.joining());

@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import java.util.function.Function;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.TaskFailure;
@@ -14,18 +15,19 @@ import org.apache.kafka.common.KafkaException;
 final class RecordReceiver implements Runnable {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
-    private final Supplier<Membership> group;
+    private final Supplier<MemberTopics> topics;
+private final Function<MemberTopics, Membership> group;
     private final BackgroundTask task = BackgroundTask.regular("kafka-in");
     private final CountDownLatch stop = new CountDownLatch(1);
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
-    private RecordReceiver(Supplier<Membership> group) {
-        this.group = group;
+    private RecordReceiver(Supplier<MemberTopics> topics, Function<MemberTopics, Membership> group) {
+        this.topics = topics;this.group = group;
     }
 
     /** @param group joins the consumer group */
-    static RecordReceiver start(Supplier<Membership> group) {
-        var receiver = new RecordReceiver(group);
+    static RecordReceiver start(Supplier<MemberTopics> topics, Function<MemberTopics, Membership> group) {
+        var receiver = new RecordReceiver(topics, group);
         Daemons.of("parvi-kafka-receiver", receiver).start();
         return receiver;
     }
@@ -41,9 +43,7 @@ final class RecordReceiver implements Runnable {
     }
 
     private void receive() {
-        try (var membership = group.get()) {
-            while (!isStopped(Duration.ZERO)) {
-                membership.advance();
+        try (var read = topics.get(); var membership = group.apply(read)) { while (!isStopped(Duration.ZERO) && membership.advance()) {
                 membership.problem().map(TaskFailure::new).ifPresentOrElse(task::onFailure, task::onSuccess);
             }
         } catch (KafkaException failure) {

@@ -56,7 +56,7 @@ record RecordSender(Map<String, RecordMapping> mappings, EntityClient entities, 
         var span = spanOf(record);
         var client = new RecordClient(
                 entities,
-                keyOf(record),
+                batch.keyOf(record),
                 Instant.ofEpochMilli(Math.max(0, record.timestamp())),
                 span.traceparent(),
                 batch,
@@ -91,13 +91,7 @@ record RecordSender(Map<String, RecordMapping> mappings, EntityClient entities, 
         }
     }
 
-    /**
-     * Returns a text that identifies the record forever. The time is part of it, because another record can get the same offset: when the topic
-     * is created again, or after Kafka has lost records.
-     */
-    private static String keyOf(ConsumerRecord<byte[], byte[]> record) {
-        return "kafka/" + record.topic() + "/" + record.partition() + "/" + record.offset() + "/" + record.timestamp();
-    }
+    
 
     static String reason(Throwable failure) {
         var cause = Failures.cause(failure);

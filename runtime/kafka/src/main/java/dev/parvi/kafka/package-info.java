@@ -18,6 +18,9 @@
  * a rejection, so a record that is received again stays rejected. No command of a batch may run after another node has received the partition.
  * Commands therefore have a deadline and are only sent for some seconds after a commit, which proves that the node still owns the partition.
  *
+ * <p><b>Gaps.</b> The store remembers the ids of each topic ({@code StoredTopic}), because Kafka forgets a deleted topic with its offsets. The
+ * records of a topic that was created again get other keys. {@code GroupOffsets} stores each gap before it moves on.
+ *
  * <p><b>Restores.</b> New events have greater revisions than the lost ones in a topic, so they are not skipped. A committed offset names the
  * generation of the store. In another one, its partition is read again from before the loss ({@code OffsetHistory}).
  *

@@ -1,5 +1,7 @@
 package dev.parvi.runtime.code;
 
+import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.Risk;
 import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -51,16 +53,19 @@ public interface Connector {
             return Topics.getDefaultInstance();
         }
 
-        /** Sets the recorded names of the events of a consumer, if it is one of these. */
+        /** Tests the conditions of its guarantees. Blocks, and can be called at any time. */
+default List<Risk> risks(EventStore store) { return List.of(); }
+
+/** Sets the recorded names of the events of a consumer, if it is one of these. */
         default void publishAs(String consumer, List<String> names) {}
 
         /**
          * Connects in the background, and retries until the other system responds. From then on, it can send commands. May be called again.
          *
          * @param cluster the name of the cluster
-         * @param store shows whether commands were lost in a restore, so that their records must be received again
+         * @param role shows whether commands were lost in a restore, so that their records must be received again
          */
-        void start(EntityClient entities, String cluster, StoreRole store);
+        void start(EntityClient entities, String cluster, EventStore store, StoreRole role);
 
         /** Receives no more commands. Completes when those in progress have ended, or after some seconds. */
         CompletableFuture<Void> stop();

@@ -1,5 +1,7 @@
 package dev.parvi.runtime.code;
 
+import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.Risk;
 import com.typesafe.config.Config;
 import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.entity.EntityClient;
@@ -81,8 +83,10 @@ public final class Connectors {
         return together.build();
     }
 
-    public void start(EntityClient entities, String cluster, StoreRole store) {
-        all.forEach(each -> each.start(entities, cluster, store));
+    public List<Risk> risks(EventStore store) { return all.stream().flatMap(each -> each.risks(store).stream()).toList(); }
+
+public void start(EntityClient entities, String cluster, EventStore store, StoreRole role) {
+        all.forEach(each -> each.start(entities, cluster, store, role));
     }
 
     /**

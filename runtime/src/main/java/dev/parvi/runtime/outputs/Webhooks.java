@@ -1,5 +1,6 @@
 package dev.parvi.runtime.outputs;
 
+import dev.parvi.persistence.EventStore;
 import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -53,7 +54,7 @@ public final class Webhooks implements Connector {
         }
 
         @Override
-        public void start(EntityClient entities, String cluster, StoreRole store) {}
+        public void start(EntityClient entities, String cluster, EventStore store, StoreRole role) {}
 
         @Override
         public CompletableFuture<Void> stop() {

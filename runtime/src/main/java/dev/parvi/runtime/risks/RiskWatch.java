@@ -1,5 +1,6 @@
 package dev.parvi.runtime.risks;
 
+import java.util.function.Function;
 import dev.parvi.core.removal.Copies;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EntityType;
@@ -49,12 +50,12 @@ public final class RiskWatch {
             HttpSettings http,
             RiskSettings settings,
             List<EntityType<?, ?>> types,
-            ConsumerAdmin consumers) {
+            ConsumerAdmin consumers, Function<EventStore, List<Risk>> ofConnectors) {
         this.settings = settings;
         this.local = new LocalRisks(node, http, settings, types);
         this.ofNode = new RecentResult<>(() -> CompletableFuture.supplyAsync(local::all, THREADS));
         this.ofStore =
-                new RecentResult<>(() -> CompletableFuture.supplyAsync(() -> test(node.store(), consumers), THREADS));
+                new RecentResult<>(() -> CompletableFuture.supplyAsync(() -> test(node.store(), consumers, ofConnectors.apply(node.store())), THREADS));
         this.explainer = node.entities().explainer(self, this::ofThisNode);
     }
 
@@ -62,8 +63,7 @@ public final class RiskWatch {
         return explainer;
     }
 
-    private static List<Risk> test(EventStore store, ConsumerAdmin consumers) {
-        var risks = new ArrayList<>(store.risks());
+    private static List<Risk> test(EventStore store, ConsumerAdmin consumers, List<Risk> ofConnectors) { var risks = new ArrayList<>(store.risks()); risks.addAll(ofConnectors);
         risks.addAll(ClusterRisks.ofCopies(Copies.read(new StoreAdapter(store)).join(), System.currentTimeMillis()));
         for (var absent : consumers.absent())
             risks.add(RiskKind.ABSENT_CONSUMERS.found(

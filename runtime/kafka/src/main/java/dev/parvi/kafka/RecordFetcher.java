@@ -1,0 +1,66 @@
+package dev.parvi.kafka;
+
+import java.util.Collection;
+import java.time.Duration;
+import java.util.HashMap;
+import org.apache.kafka.common.KafkaException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+
+/** Polls for records of the topics' known versions, and keeps the failure of one partition from the others. For the thread of the consumer. */
+final class RecordFetcher {
+    /** A topic that was created again may have just as many records as were read of the old one. */
+    private static final Duration IDLE_CHECKED_EVERY = Duration.ofSeconds(5);
+
+    /** Only a new consumer fetches an unreadable record again. */
+    private static final Duration UNREADABLE_MAX = Duration.ofMinutes(2);
+
+    private final Consumer<byte[], byte[]> consumer;
+    private final MemberTopics topics;
+    private final GroupOffsets offsets;
+    
+    private final Map<TopicPartition, String> unreadable = new HashMap<>();
+    private long unreadableSince;
+    private long checkedAt = System.nanoTime();
+
+    RecordFetcher(Consumer<byte[], byte[]> consumer, MemberTopics topics, GroupOffsets offsets) {
+        this.consumer = consumer; this.topics = topics; this.offsets = offsets;  }
+
+    /** Returns nothing if the consumer must be replaced. */
+    Optional<ConsumerRecords<byte[], byte[]>> poll(Duration wait) {
+        unreadable.keySet().retainAll(consumer.assignment());
+        if (!unreadable.isEmpty() && System.nanoTime() - unreadableSince > UNREADABLE_MAX.toNanos()) return Optional.empty();
+        consumer.pause(unreadable.keySet());
+        try {
+            var received = consumer.poll(wait);
+            return topics.areUnchanged(toCheck(received)) ? Optional.of(received) : Optional.empty();
+        } catch (OffsetOutOfRangeException gap) {
+            if (!topics.areUnchanged(gap.partitions())) return Optional.empty();
+            if (topics.stopsAtGaps()) gap.partitions().forEach(partition -> onUnreadable(partition, gap));
+            else offsets.onOutOfRange(gap);
+        } catch (KafkaException failure) {
+            onUnreadable(KafkaFailures.partitionOf(failure).orElseThrow(() -> failure), failure);
+        }
+        return Optional.of(ConsumerRecords.empty());
+    }
+
+    private Collection<TopicPartition> toCheck(ConsumerRecords<?, ?> received) {
+        if (System.nanoTime() - checkedAt < IDLE_CHECKED_EVERY.toNanos()) return received.nextOffsets().keySet();
+        checkedAt = System.nanoTime();
+        return consumer.assignment();
+    }
+
+    private void onUnreadable(TopicPartition partition, KafkaException failure) {
+        if (unreadable.isEmpty()) unreadableSince = System.nanoTime();
+        unreadable.put(partition, KafkaFailures.explain(failure));
+    }
+
+    Stream<String> problems() {
+        return unreadable.entrySet().stream().map(each -> "the partition " + each.getKey() + " waits, because its next record cannot be read: " + each.getValue());
+    }
+}

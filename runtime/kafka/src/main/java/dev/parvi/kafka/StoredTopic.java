@@ -1,0 +1,90 @@
+package dev.parvi.kafka;
+
+import dev.parvi.core.logs.DataKind;
+import java.time.Duration;
+import dev.parvi.persistence.EventStore;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.parvi.protobuf.Risk;
+import dev.parvi.persistence.RiskKind;
+import dev.parvi.core.schema.StoredMessage;
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import dev.parvi.metrics.TopicMetrics;
+import java.util.function.UnaryOperator;
+import dev.parvi.protobuf.ReadTopic;
+import dev.parvi.protobuf.TopicVersion;
+import dev.parvi.protobuf.TopicStart;
+import dev.parvi.protobuf.TopicGap;
+import org.apache.kafka.common.Uuid;
+
+/** What the store remembers of an incoming topic. All nodes may change it at the same time. All methods block. */
+record StoredTopic(EventStore store, String name) {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredTopic.class);
+    private static final Duration READ_MAX = Duration.ofSeconds(30);
+    private static final Duration GAPS_SHOWN = Duration.ofDays(1);
+    private static final int GAPS_MAX = 32;
+
+    /** Stores where a group begins, unless it has begun before. */
+    void begin(String group, Supplier<TopicStart> start) {
+        change(known -> known.containsStarts(group) ? known : known.toBuilder().putStarts(group, start.get()).build());
+    }
+
+    /** Returns all that is stored, including a version with this id. */
+    ReadTopic identify(String cluster, String id) {
+        change(known -> withVersion(known, cluster, id));
+        return read().message();
+    }
+
+    /** A topic in another cluster may be a mirror with the same records, so their keys stay. */
+    private ReadTopic withVersion(ReadTopic known, String cluster, String id) {
+        var versions = known.getVersionsList();
+        if (versions.stream().anyMatch(each -> each.getId().equals(id))) return known;
+        var last = versions.isEmpty() ? TopicVersion.getDefaultInstance() : versions.get(versions.size() - 1);
+        var isCreatedAgain = last.getCluster().equals(cluster) && !last.getId().equals(Uuid.ZERO_UUID.toString()) && !id.equals(Uuid.ZERO_UUID.toString());
+        var version = TopicVersion.newBuilder().setCluster(cluster).setId(id).setKeySuffix(isCreatedAgain ? "/" + id : last.getKeySuffix());
+        var next = known.toBuilder().addVersions(version).build();
+        return isCreatedAgain ? withGap(next, "the topic " + name + " was created again with the id " + id + ", and is read from its start. Unread records of the old topic are gone") : next;
+    }
+
+    /** Reports a gap once, however many nodes meet it. Call this before an offset behind the gap is committed. */
+    void onGap(String description) {
+        change(known -> recentGaps(known).anyMatch(gap -> gap.getDescription().equals(description)) ? known : withGap(known, description));
+    }
+
+    private static ReadTopic withGap(ReadTopic known, String description) {
+        var next = known.toBuilder().addGaps(TopicGap.newBuilder().setTimeMillis(System.currentTimeMillis()).setDescription(description));
+        return (next.getGapsCount() > GAPS_MAX ? next.removeGaps(0) : next).build();
+    }
+
+    Stream<Risk> risks() {
+        return recentGaps(read().message()).map(gap -> RiskKind.KAFKA_GAP.found(gap.getDescription() + " (found at " + Instant.ofEpochMilli(gap.getTimeMillis()) + ")",
+            "Compare with the producer, and send what is missing again. This is shown for a day."));
+    }
+
+    private static Stream<TopicGap> recentGaps(ReadTopic known) {
+        return known.getGapsList().stream().filter(gap -> System.currentTimeMillis() - gap.getTimeMillis() < GAPS_SHOWN.toMillis());
+    }
+
+    /** A new gap is logged and counted first, because the store may take it without an answer. */
+    private void change(UnaryOperator<ReadTopic> change) {
+        while (true) {
+            var stored = read();
+            var next = change.apply(stored.message());
+            if (next.equals(stored.message())) return;
+            for (var gap : next.getGapsList()) if (!stored.message().getGapsList().contains(gap)) report(gap);
+            if (stored.replace(store, next)) return;
+        }
+    }
+
+    private void report(TopicGap gap) {
+        LOG.warn("Kafka has a gap: {}", gap.getDescription());
+        TopicMetrics.onGaps(name, 1);
+    }
+
+    private StoredMessage<ReadTopic> read() {
+        return StoredMessage.read(store, DataKind.TOPICS.logOf(name), ReadTopic.getDefaultInstance()).orTimeout(READ_MAX.toSeconds(), TimeUnit.SECONDS).join();
+    }
+}
