@@ -191,6 +191,15 @@ groups:
           summary: 'Records of {{ $labels.topic }} have become dead letters'
           description: 'They have had no effect. The header parvi-reason of each says why.'
           runbook: docs/runbook.md#parvideadletters
+      - alert: ParviKafkaGap
+        expr: 'sum by (job, namespace, service, topic) (increase(parvi_kafka_gaps_total[1h]) > 0 or (parvi_kafka_gaps_total > 0 unless parvi_kafka_gaps_total offset 1h)) > 0'
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Kafka has removed records of {{ $labels.topic }} that may be unread'
+          description: 'The risk kafka-gap names the partitions and offsets.'
+          runbook: docs/runbook.md#parvikafkagap
       - alert: ParviCertificateExpires
         expr: 'min by (job, namespace, service, file) (parvi_certificate_expiry_timestamp_seconds - time() < (parvi_certificate_expiry_timestamp_seconds - parvi_certificate_start_timestamp_seconds) / 5 < 14 * 86400) > 0'
         for: 5m

@@ -203,3 +203,23 @@ nodeSelector: {}
 tolerations: []
 podAnnotations: {}
 podLabels: {}
+
+# Whether the platform chooses the user and the groups of all pods, as OpenShift does. Otherwise they are 10001.
+platformIds: false
+# Adds or replaces parts of the securityContext of nodes and jobs, such as {runAsUser: 2000}.
+podSecurityContext: {}
+
+# Containers that run beside each node and job, such as the proxy of a database. They can mount the volume files-NAME of each entry of files.
+sidecars: []
+
+jobs:
+  labels: {}
+  annotations: {}
+  # For their pods and the pod of the test, such as {sidecar.istio.io/inject: "false"}.
+  podLabels: {}
+  podAnnotations: {}
+  # When the finished job of the migration is deleted. 0: never, which Argo CD needs to stay in sync.
+  ttlSeconds: 86400
+
+# Replaces the name of the release in all names, and in the default of cluster. For a subchart; set it before the first installation.
+fullnameOverride: ""

@@ -1,26 +1,47 @@
 {{/* helm upgrade --reuse-values has only the values of the former chart. Each template that needs them begins by adding the newer ones that have parts. */}}
 {{- define "parvi.complete" -}}
 {{- $backup := dict "to" "" "keep" "" "s3" (dict "endpoint" "" "region" "") }}
-{{- $_ := merge .Values (dict "backup" $backup "restore" dict "serviceAccount" dict "verify" dict "signIn" dict "env" dict "ingress" dict "route" dict "test" dict "affinity" dict) }}
+{{- $_ := merge .Values (dict "backup" $backup "restore" dict "serviceAccount" dict "verify" dict "signIn" dict "env" dict "ingress" dict "route" dict "test" dict "affinity" dict "jobs" dict "podSecurityContext" dict) }}
+{{- end }}
+
+{{/* Parameters: a length and a name. A longer name ends in its hash. */}}
+{{- define "parvi.shortened" -}}
+{{- if le (len (last .)) (first .) }}{{ last . }}{{ else }}{{ trunc (int (sub (first .) 7)) (last .) | trimAll "-." }}-{{ sha256sum (last .) | trunc 6 }}{{ end }}
+{{- end }}
+
+{{/* Kubernetes adds 11 characters to the name of a StatefulSet, and allows 63. */}}
+{{- define "parvi.name" -}}
+{{ include "parvi.shortened" (list 52 (.Values.fullnameOverride | default .Release.Name)) }}
+{{- end }}
+
+{{- define "parvi.cassandra" -}}
+{{ include "parvi.shortened" (list 42 (include "parvi.name" .)) }}-cassandra
+{{- end }}
+
+{{- define "parvi.tag" -}}
+{{- if kindIs "float64" .Values.image.tag }}
+{{- fail "image.tag is a number, which may have lost digits: put it in quotes." }}
+{{- end }}
+{{- .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
 {{- define "parvi.selector" -}}
 app.kubernetes.io/name: parvi
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ include "parvi.name" $ }}
 {{- end }}
 
 {{- define "parvi.version" -}}
-{{ regexReplaceAll "@.*" (.Values.image.tag | default .Chart.AppVersion) "" }}
+{{ regexReplaceAll "@.*" (include "parvi.tag" .) "" }}
 {{- end }}
 
 {{- define "parvi.labels" -}}
 {{ include "parvi.selector" . }}
-app.kubernetes.io/version: {{ include "parvi.version" . | quote }}
+app.kubernetes.io/version: {{ include "parvi.version" . | trunc 63 | trimAll "-_." | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
 {{- define "parvi.store" -}}
-{{ .Values.store.url | default (ternary (printf "cassandra://%s-cassandra:9042/parvi" .Release.Name) "" .Values.cassandra.enabled) }}
+{{ .Values.store.url | default (ternary (printf "cassandra://%s:9042/parvi" (include "parvi.cassandra" .)) "" .Values.cassandra.enabled) }}
 {{- end }}
 
 {{- define "parvi.embedded" -}}
@@ -31,7 +52,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if regexMatch "://[^/:]*:[^?]*@|://[^/:]*:[^/]*@|password=" .Values.store.url }}
 {{- fail "store.url contains a password, which would be in a ConfigMap and in the arguments of jobs: pass PARVI_PERSISTENCE_POSTGRES_PASSWORD in store.secrets." }}
 {{- end }}
-{{- if and .Values.store.url .Values.cassandra.enabled (not (contains (printf "//%s-cassandra:" .Release.Name) .Values.store.url)) }}
+{{- if and .Values.store.url .Values.cassandra.enabled (not (contains (printf "//%s:" (include "parvi.cassandra" .)) .Values.store.url)) }}
 {{- fail (printf "cassandra.enabled is true, but store.url is %s: the Cassandra would not be used. Set only one of them." .Values.store.url) }}
 {{- end }}
 {{- range $name, $place := dict "backup.to" .Values.backup.to "restore.from" (.Values.restore.from | default "") }}
@@ -46,7 +67,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- fail "restore.at is set, but restore.from is empty: set both for a restore, and empty both after it." }}
 {{- end }}
 {{- /* After an upgrade that has failed, Helm reuses the values from before it, with the old store. */}}
-{{- with and .Release.IsUpgrade (not .Values.restore.from) (lookup "batch/v1" "Job" .Release.Namespace (printf "%s-restore" .Release.Name)) }}
+{{- with and .Release.IsUpgrade (not .Values.restore.from) (lookup "batch/v1" "Job" .Release.Namespace (printf "%s-restore" (include "parvi.name" $))) }}
 {{- $store := get .metadata.annotations "parvi.dev/store" }}
 {{- if or (not .status.succeeded) (ne $store (include "parvi.store" $)) }}
 {{- fail (printf "The job %s has not succeeded, or store.url is not its target, %s: the nodes would serve another store than the restored one. Repeat the restore, or delete the job." .metadata.name $store) }}
@@ -95,7 +116,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
 {{- define "parvi.cluster" -}}
-{{ .Values.cluster | default (printf "%s/%s" .Release.Namespace .Release.Name) }}
+{{ .Values.cluster | default (printf "%s/%s" .Release.Namespace (include "parvi.name" $)) }}
 {{- end }}
 
 {{/* The maximum number of nodes. A majority of it is required to form a cluster, so that a network partition cannot form two. */}}
@@ -162,7 +183,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* The settings of all pods. Settings that differ between pods are environment variables, which have priority. */}}
 {{- define "parvi.settings" -}}
-{{- $service := printf "%s-management" .Release.Name }}
+{{- $service := printf "%s-management" (include "parvi.name" $) }}
 {{- $names := list $service }}
 {{- range list "" ".svc" ".svc.cluster.local" }}
 {{- $names = append $names (printf "%s.%s%s" $service $.Release.Namespace .) }}
@@ -198,7 +219,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 {{- /* During a rolling update, shards go to nodes of the latest version. Pekko refuses versions in other formats, but an image tag can have any. */}}
 {{- $version := include "parvi.version" . }}
-{{- if not (regexMatch "^[0-9]+\\.[0-9]+\\.[0-9]+(-[0-9A-Za-z-]+)?$" $version) }}
+{{- $isUsable := regexMatch "^([0-9]{1,10}\\.){2}[0-9]{1,10}(-[0-9A-Za-z-]+)?$" $version }}
+{{- range regexFindAll "[0-9]+" $version 3 }}
+{{- $isUsable = and $isUsable (le (atoi .) 2147483647) }}
+{{- end }}
+{{- if not $isUsable }}
 {{- $version = printf "0.0.1-%s" (regexReplaceAll "[^0-9A-Za-z]+" $version "-") }}
 {{- end }}
 {{- $_ := set $settings "pekko.cluster.app-version" $version }}
@@ -208,7 +233,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if include "parvi.api" . }}
 {{- $_ := set $settings "parvi.node.formation.kubernetes" (include "parvi.selector" . | replace ": " "=" | replace "\n" ",") }}
 {{- else }}
-{{- $_ := set $settings "parvi.node.formation.dns" (printf "_management._tcp.%s-nodes" .Release.Name) }}
+{{- $_ := set $settings "parvi.node.formation.dns" (printf "_management._tcp.%s-nodes" (include "parvi.name" $)) }}
 {{- end }}
 {{- $_ := set $settings "parvi.node.formation.nodes" (include "parvi.nodes" . | int) }}
 {{- $_ := set $settings "parvi.node.formation.give-up-after" "170s" }}
@@ -233,7 +258,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
 {{- define "parvi.image" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+image: {{ printf "%s:%s" .Values.image.repository (include "parvi.tag" .) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{- end }}
 
@@ -281,13 +306,50 @@ securityContext: {{- include "parvi.podSecurity" . | nindent 2 }}
 {{- end }}
 
 {{- define "parvi.podSecurity" -}}
-runAsNonRoot: true
-runAsUser: 10001
-runAsGroup: 10001
-fsGroup: 10001
-fsGroupChangePolicy: OnRootMismatch
-seccompProfile:
-  type: RuntimeDefault
+{{- $context := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- if not .Values.platformIds }}
+{{- $_ := merge $context (dict "runAsUser" 10001 "runAsGroup" 10001 "fsGroup" 10001) }}
+{{- end }}
+{{- range $key, $value := .Values.podSecurityContext }}
+{{- $_ := set $context $key $value }}
+{{- end }}
+{{- toYaml $context }}
+{{- end }}
+
+{{/* Kubernetes starts these before Parvi, and stops them after it, so jobs still end. */}}
+{{- define "parvi.sidecars" -}}
+initContainers:
+  {{- range .Values.sidecars }}
+  - {{ merge (dict "restartPolicy" "Always") . | toYaml | indent 4 | trim }}
+  {{- end }}
+{{- end }}
+
+{{/* The labels and annotations of a job. Parameters: the root, and the chart's own annotations. */}}
+{{- define "parvi.jobMetadata" -}}
+{{- $jobs := (first .).Values.jobs -}}
+labels:
+  {{- include "parvi.labels" (first .) | nindent 2 }}
+  {{- with $jobs.labels }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- with merge dict (last .) ($jobs.annotations | default dict) }}
+annotations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* Continues the labels of the pod of a job. */}}
+{{- define "parvi.jobPodMetadata" -}}
+{{- with .Values.jobs.podLabels }}
+{{- toYaml . | nindent 8 }}
+{{- end }}
+{{- with .Values.jobs.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+{{- end }}
+{{- end }}
+
+{{/* Argo CD also runs the job verify at the first sync, so these annotations put what it needs into an earlier wave. */}}
+{{- define "parvi.beforeVerify" -}}
+{{- if dig "enabled" false (.Values.verify | default dict) }}argocd.argoproj.io/sync-wave: "-2"{{ end }}
 {{- end }}
 
 {{- define "parvi.containerSecurity" -}}
@@ -321,8 +383,11 @@ capabilities:
 {{/* The pod of a job that runs one command on the store. Parameters: root, name, command, restartPolicy, memory, volumes (by the name of their folder), envFrom (a secret). */}}
 {{- define "parvi.jobPod" -}}
 {{ include "parvi.shortLivedPod" .root }}
-serviceAccountName: {{ .root.Release.Name }}
+serviceAccountName: {{ include "parvi.name" .root }}
 restartPolicy: {{ .restartPolicy }}
+{{- if .root.Values.sidecars }}
+{{ include "parvi.sidecars" .root }}
+{{- end }}
 containers:
   - name: {{ .name }}
     {{- include "parvi.image" .root | nindent 4 }}

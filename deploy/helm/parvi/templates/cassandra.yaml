@@ -1,12 +1,15 @@
 {{- if .Values.cassandra.enabled }}
-{{- $name := printf "%s-cassandra" .Release.Name }}
-{{- $selector := dict "app.kubernetes.io/name" "parvi-cassandra" "app.kubernetes.io/instance" .Release.Name }}
+{{- $name := include "parvi.cassandra" . }}
+{{- $selector := dict "app.kubernetes.io/name" "parvi-cassandra" "app.kubernetes.io/instance" (include "parvi.name" $) }}
 # The address of Cassandra for the nodes of Parvi and for the job that creates the tables.
 apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
   labels: {{- toYaml $selector | nindent 4 }}
+  {{- with include "parvi.beforeVerify" . }}
+  annotations: {{- nindent 4 . }}
+  {{- end }}
 spec:
   selector: {{- toYaml $selector | nindent 4 }}
   ports:
@@ -20,6 +23,9 @@ kind: Service
 metadata:
   name: {{ $name }}-nodes
   labels: {{- toYaml $selector | nindent 4 }}
+  {{- with include "parvi.beforeVerify" . }}
+  annotations: {{- nindent 4 . }}
+  {{- end }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -34,6 +40,9 @@ kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- toYaml $selector | nindent 4 }}
+  {{- with include "parvi.beforeVerify" . }}
+  annotations: {{- nindent 4 . }}
+  {{- end }}
 spec:
   replicas: {{ .Values.cassandra.nodes }}
   serviceName: {{ $name }}-nodes
@@ -50,9 +59,11 @@ spec:
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
+        {{- if not .Values.platformIds }}
         runAsUser: 999
         runAsGroup: 999
         fsGroup: 999
+        {{- end }}
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -111,6 +122,9 @@ kind: NetworkPolicy
 metadata:
   name: {{ $name }}
   labels: {{- toYaml $selector | nindent 4 }}
+  {{- with include "parvi.beforeVerify" . }}
+  annotations: {{- nindent 4 . }}
+  {{- end }}
 spec:
   podSelector:
     matchLabels: {{- toYaml $selector | nindent 6 }}
@@ -125,7 +139,7 @@ spec:
     - from:
         - podSelector:
             matchLabels:
-              app.kubernetes.io/instance: {{ .Release.Name }}
+              app.kubernetes.io/instance: {{ include "parvi.name" $ }}
       ports:
         - port: cql
 {{- end }}

@@ -7,16 +7,19 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-migrate-{{ sha256sum $pod | trunc 8 }}
-  labels: {{- include "parvi.labels" . | nindent 4 }}
+  name: {{ include "parvi.shortened" (list 46 (include "parvi.name" .)) }}-migrate-{{ sha256sum (print $pod (include "parvi.jobPodMetadata" .)) | trunc 8 }}
+  {{- include "parvi.jobMetadata" (list . (include "parvi.beforeVerify" . | fromYaml)) | nindent 2 }}
 spec:
   # Each attempt waits up to ten minutes for the store.
   backoffLimit: 3
-  ttlSecondsAfterFinished: 86400
+  {{- with dig "ttlSeconds" 86400 .Values.jobs }}
+  ttlSecondsAfterFinished: {{ int . }}
+  {{- end }}
   template:
     metadata:
       labels:
         app.kubernetes.io/name: parvi-migrate
-        app.kubernetes.io/instance: {{ .Release.Name }}
+        app.kubernetes.io/instance: {{ include "parvi.name" $ }}
+      {{- include "parvi.jobPodMetadata" . }}
     spec: {{- $pod | nindent 6 }}
 {{- end }}

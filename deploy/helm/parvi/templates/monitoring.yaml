@@ -3,7 +3,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels:
     {{- include "parvi.labels" . | nindent 4 }}
     {{- with .Values.serviceMonitor.labels }}
@@ -28,7 +28,7 @@ spec:
             name: {{ . }}
             key: ca.crt
         # Prometheus reaches the pods by address, which no certificate contains.
-        serverName: {{ $.Release.Name }}-management.{{ $.Release.Namespace }}.svc
+        serverName: {{ include "parvi.name" $ }}-management.{{ $.Release.Namespace }}.svc
       {{- end }}
 {{- end }}
 {{- if .Values.prometheusRule.enabled }}
@@ -36,7 +36,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels:
     {{- include "parvi.labels" . | nindent 4 }}
     {{- with .Values.prometheusRule.labels }}
@@ -46,7 +46,7 @@ spec:
   {{- $groups := (.Files.Get "alerts.yaml" | fromYaml).groups }}
   {{- if .Values.serviceMonitor.enabled }}
   {{- /* Each release has its own rules, which would otherwise fire for the others too. */}}
-  {{- $own := printf "namespace=%q,service=\"%s-management\"" .Release.Namespace .Release.Name }}
+  {{- $own := printf "namespace=%q,service=\"%s-management\"" .Release.Namespace (include "parvi.name" $) }}
   {{- range $groups }}
   {{- range .rules }}
   {{- $expr := regexReplaceAll "\\b(up|parvi_\\w+)\\{" .expr (printf "${1}{%s," $own) }}
@@ -61,7 +61,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}-dashboards
+  name: {{ include "parvi.name" $ }}-dashboards
   labels:
     {{- include "parvi.labels" . | nindent 4 }}
     {{- with .Values.dashboards.labels }}

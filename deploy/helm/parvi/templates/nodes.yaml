@@ -2,9 +2,9 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
-  {{- with .Values.serviceAccount.annotations }}
+  {{- with merge dict (.Values.serviceAccount.annotations | default dict) (include "parvi.beforeVerify" . | fromYaml) }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 automountServiceAccountToken: false
@@ -12,7 +12,7 @@ automountServiceAccountToken: false
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
 spec:
   {{- if .Values.restore.from }}
@@ -21,7 +21,7 @@ spec:
   {{- else if not .Values.autoscaling.enabled }}
   replicas: {{ .Values.replicas }}
   {{- end }}
-  serviceName: {{ .Release.Name }}-nodes
+  serviceName: {{ include "parvi.name" $ }}-nodes
   # With OrderedReady, the first pod would wait for the others to form a cluster, and they would never start.
   podManagementPolicy: Parallel
   minReadySeconds: 5
@@ -46,7 +46,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      serviceAccountName: {{ .Release.Name }}
+      serviceAccountName: {{ include "parvi.name" $ }}
       automountServiceAccountToken: {{ include "parvi.api" . | eq "yes" }}
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
@@ -76,6 +76,9 @@ spec:
         {{- end }}
       {{- end }}
       securityContext: {{- include "parvi.podSecurity" . | nindent 8 }}
+      {{- if .Values.sidecars }}
+      {{- include "parvi.sidecars" . | nindent 6 }}
+      {{- end }}
       containers:
         - name: parvi
           {{- include "parvi.image" . | nindent 10 }}
@@ -89,6 +92,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            {{- if not (include "parvi.embedded" .) }}
+            - name: PARVI_NODE_RESTORED_STORE
+              valueFrom:
+                configMapKeyRef: {name: {{ include "parvi.name" . }}-restore, key: store, optional: true}
+            {{- end }}
             {{- with .Values.javaOptions }}
             - name: JDK_JAVA_OPTIONS
               value: {{ . | quote }}
@@ -181,7 +189,7 @@ spec:
       volumes:
         - name: settings
           configMap:
-            name: {{ .Release.Name }}
+            name: {{ include "parvi.name" $ }}
         - name: tmp
           emptyDir: {}
         {{- if not (include "parvi.embedded" .) }}

@@ -3,7 +3,7 @@
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
 rules:
   - apiGroups: [""]
@@ -13,14 +13,14 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
 subjects:
   - kind: ServiceAccount
-    name: {{ .Release.Name }}
+    name: {{ include "parvi.name" $ }}
     namespace: {{ .Release.Namespace }}
 {{- end }}

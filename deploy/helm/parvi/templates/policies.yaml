@@ -2,7 +2,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
@@ -16,7 +16,7 @@ spec:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
 spec:
   podSelector:
@@ -40,7 +40,7 @@ spec:
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: parvi-test
-              app.kubernetes.io/instance: {{ .Release.Name }}
+              app.kubernetes.io/instance: {{ include "parvi.name" $ }}
       ports:
         - port: management
         - port: http
@@ -55,13 +55,13 @@ spec:
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
 spec:
   scaleTargetRef:
     apiVersion: apps/v1
     kind: StatefulSet
-    name: {{ .Release.Name }}
+    name: {{ include "parvi.name" $ }}
   minReplicas: {{ .Values.replicas }}
   maxReplicas: {{ .Values.autoscaling.max }}
   metrics:

@@ -14,16 +14,27 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-restore
-  labels: {{- include "parvi.labels" . | nindent 4 }}
-  annotations:
-    parvi.dev/store: {{ include "parvi.store" . | quote }}
+  name: {{ include "parvi.name" $ }}-restore
+  {{- include "parvi.jobMetadata" (list . (dict "parvi.dev/store" (include "parvi.store" .))) | nindent 2 }}
 spec:
   backoffLimit: 3
   template:
     metadata:
       labels:
         app.kubernetes.io/name: parvi-restore
-        app.kubernetes.io/instance: {{ .Release.Name }}
+        app.kubernetes.io/instance: {{ include "parvi.name" $ }}
+      {{- include "parvi.jobPodMetadata" . }}
     spec: {{- include "parvi.jobPod" $restore | nindent 6 }}
+---
+# While this exists, nodes start only on the restored store. Tools that render the chart without access to the job must not prune it.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "parvi.name" . }}-restore
+  labels: {{- include "parvi.labels" . | nindent 4 }}
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+data:
+  store: {{ include "parvi.store" . | quote }}
 {{- end }}

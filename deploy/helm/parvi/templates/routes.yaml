@@ -3,7 +3,7 @@
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
   {{- with .Values.ingress.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
@@ -25,7 +25,7 @@ spec:
             pathType: Prefix
             backend:
               service:
-                name: {{ .Release.Name }}
+                name: {{ include "parvi.name" $ }}
                 port: {name: http}
 {{- end }}
 {{- if .Values.route.enabled }}
@@ -33,7 +33,7 @@ spec:
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
 spec:
   parentRefs: {{- toYaml .Values.route.parentRefs | nindent 4 }}
@@ -42,7 +42,7 @@ spec:
   {{- end }}
   rules:
     - backendRefs:
-        - name: {{ .Release.Name }}
+        - name: {{ include "parvi.name" $ }}
           port: {{ .Values.ports.http }}
       {{- if dig "timeouts" true .Values.route }}
       # Streams of events stay open, and nodes limit the time of other requests.

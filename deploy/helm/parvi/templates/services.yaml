@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
   {{- with .Values.service.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
@@ -26,7 +26,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-management
+  name: {{ include "parvi.name" $ }}-management
   labels:
     {{- include "parvi.labels" . | nindent 4 }}
     parvi.dev/port: management
@@ -42,7 +42,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-nodes
+  name: {{ include "parvi.name" $ }}-nodes
   labels: {{- include "parvi.labels" . | nindent 4 }}
 spec:
   clusterIP: None

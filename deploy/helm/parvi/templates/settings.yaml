@@ -3,7 +3,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "parvi.name" $ }}
   labels: {{- include "parvi.labels" . | nindent 4 }}
 data:
   parvi.conf: |-

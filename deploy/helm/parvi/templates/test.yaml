@@ -13,11 +13,17 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: {{ .Release.Name }}-test
+  name: {{ include "parvi.name" $ }}-test
   labels:
     app.kubernetes.io/name: parvi-test
-    app.kubernetes.io/instance: {{ .Release.Name }}
+    app.kubernetes.io/instance: {{ include "parvi.name" $ }}
+    {{- with .Values.jobs.podLabels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   annotations:
+    {{- with .Values.jobs.podAnnotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
     helm.sh/hook: test
     # Keeps the pod, so that helm test --logs can print its risks.
     helm.sh/hook-delete-policy: before-hook-creation
@@ -29,8 +35,8 @@ spec:
       {{- include "parvi.image" . | nindent 6 }}
       args:
         - check
-        - --node={{ include "parvi.scheme" .Values.tls.management }}://{{ .Release.Name }}-management:{{ .Values.ports.management }}
-        - --clients={{ include "parvi.scheme" .Values.tls.clients }}://{{ .Release.Name }}:{{ .Values.ports.http }}
+        - --node={{ include "parvi.scheme" .Values.tls.management }}://{{ include "parvi.name" $ }}-management:{{ .Values.ports.management }}
+        - --clients={{ include "parvi.scheme" .Values.tls.clients }}://{{ include "parvi.name" $ }}:{{ .Values.ports.http }}
         - --nodes={{ .Values.replicas }}
         - {{ if .Values.test.failOnRisks }}--risks{{ else }}--show-risks{{ end }}
       {{- with $variables }}

@@ -9,14 +9,12 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-verify
-  labels: {{- include "parvi.labels" . | nindent 4 }}
-  annotations:
-    helm.sh/hook: pre-upgrade
-    # Keeps the last job and its log.
-    helm.sh/hook-delete-policy: before-hook-creation
+  name: {{ include "parvi.name" $ }}-verify
+  {{- /* Both tools keep the last job and its log. */}}
+  {{- $hooks := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation" "argocd.argoproj.io/hook" "Sync" "argocd.argoproj.io/sync-wave" "-1" }}
+  {{- include "parvi.jobMetadata" (list . $hooks) | nindent 2 }}
   {{- if .Release.IsUpgrade }}
-  {{- with lookup "v1" "ConfigMap" .Release.Namespace .Release.Name }}
+  {{- with lookup "v1" "ConfigMap" .Release.Namespace (include "parvi.name" $) }}
   # Helm does not uninstall hooks, but Kubernetes deletes the job with its owner.
   ownerReferences:
     - {apiVersion: v1, kind: ConfigMap, name: {{ .metadata.name | quote }}, uid: {{ .metadata.uid | quote }}}
@@ -28,6 +26,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: parvi-verify
-        app.kubernetes.io/instance: {{ .Release.Name }}
+        app.kubernetes.io/instance: {{ include "parvi.name" $ }}
+      {{- include "parvi.jobPodMetadata" . }}
     spec: {{- include "parvi.jobPod" $verify | nindent 6 }}
 {{- end }}

@@ -55,10 +55,9 @@ public final class Chart {
      *
      * @param more additional values by path
      */
-    String rendered(String size, Map<String, ?> more) {
-        var command = new Helm(chart())
-                .template()
-                .withName(RELEASE)
+    String rendered(String size, Map<String, ?> more) { return rendered(RELEASE, size, more); }
+
+String rendered(String release, String size, Map<String, ?> more) { var command = new Helm(chart()).template().withName(release)
                 .withNamespace(NAMESPACE)
                 .withKubeVersion(KUBERNETES)
                 .withValuesFile(folder.resolve("sizes").resolve(size + ".yaml"));

@@ -35,7 +35,7 @@ final class TestHttpServer implements AutoCloseable {
             .build();
     final ContractCheck contract;
     final SignIn signIn;
-    private final ActorSystem system;
+    final ActorSystem system;
 
     static {
         // Browsers send Origin automatically. Java's client allows it only if this is set at startup.

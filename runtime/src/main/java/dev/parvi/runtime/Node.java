@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
  * #awaitReady()} waits until entities respond. A node ends only once: by {@link #drain()}, or because the cluster removed it.
  */
 public final class Node implements AutoCloseable {
+private static final Duration EXPLAINED_EVERY = Duration.ofSeconds(30);
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final Duration READY_INTERVAL = Duration.ofMillis(50);
     /** Each phase of a drain has its own time limit. This one applies if a phase exceeds it. */
@@ -101,16 +102,16 @@ public final class Node implements AutoCloseable {
         var timeout = components.settings().formation().giveUpAfter();
         long deadline = System.nanoTime() + timeout.toNanos();
         var verdict = readiness.check();
-        while (!isEnough.test(verdict)) {
+        var explainedAt = System.nanoTime();
+while (!isEnough.test(verdict)) {
             if (verdict.equals(Readiness.WARMING_UP)) deadline = System.nanoTime() + timeout.toNanos();
             if (System.nanoTime() > deadline) {
-                var obstacle =
-                        NodeSetup.of(components.system()).founder().progress().obstacle();
+                
                 throw StartFailure.of(
                         StartFailure.Exit.JOIN,
                         "The node was not ready within " + timeout.toSeconds() + "s: "
-                                + obstacle.orElse(verdict.reason()) + ".");
-            }
+                                + explain(verdict) + "."); }
+if (verdict.equals(Readiness.NO_MEMBER) && System.nanoTime() - explainedAt > EXPLAINED_EVERY.toNanos()) { explainedAt = System.nanoTime(); LOG.warn("Still waiting: {}", explain(verdict)); }
             try {
                 if (termination.await(READY_INTERVAL)) throw awaitTermination().orElseGet(Node::stoppedEarly);
             } catch (InterruptedException interrupted) {
@@ -120,6 +121,10 @@ public final class Node implements AutoCloseable {
             verdict = readiness.check();
         }
     }
+
+private String explain(Readiness.Verdict verdict) {
+var progress = NodeSetup.of(components.system()).founder().progress();
+return progress.obstacle().orElse(verdict.reason() + (verdict.equals(Readiness.NO_MEMBER) ? "; " + progress.search() : "")); }
 
     private static StartFailure stoppedEarly() {
         return StartFailure.of(StartFailure.Exit.FAULT, "The node was stopped before it was ready.");

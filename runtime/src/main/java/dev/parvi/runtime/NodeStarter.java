@@ -97,7 +97,7 @@ final class NodeStarter {
         var http = all.http();
         if (hosting.servesClients()) Ports.requireFree(http.host(), http.port(), "parvi.http");
         if (hosting.servesClients() && http.grpcPort() > 0) Ports.requireFreeForGrpc(http.host(), http.grpcPort());
-        Ports.requireFree(settings.host(), settings.port(), "parvi.node");
+        settings.bound().requireFree(settings);
         var backup = NodeBackup.of(all.backup(), config);
         backup.ifPresent(opened -> termination.thenRun(opened::close));
         var signIn = NodeSettings.reading(() -> SignIn.start(http.security()));

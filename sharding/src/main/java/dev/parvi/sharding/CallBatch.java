@@ -29,7 +29,7 @@ private static final int FIELD_BYTES = 5;
                         + bytes(command.id())
                         + bytes(command.idempotencyKey())
                         + bytes(command.principal())
-                        + bytes(command.trace()) + bytes(command.origin().text()) + bytes(command.causeKey()) + command.step().size() + command.roles().stream().mapToInt(role -> FIELD_BYTES + bytes(role)).sum();
+                        + bytes(command.trace()) + bytes(command.origin().name()) + bytes(command.causeKey()) + command.step().size() + command.roles().stream().mapToInt(role -> FIELD_BYTES + bytes(role)).sum();
             var reply = (EntityReply) message;
             int outcome = reply.outcome()
                     .fold(

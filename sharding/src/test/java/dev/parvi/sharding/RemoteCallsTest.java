@@ -1,5 +1,8 @@
 package dev.parvi.sharding;
 
+import com.google.protobuf.ByteString;
+import dev.parvi.core.timers.CommandEnvelopes;
+import dev.parvi.entity.Origin;
 import static dev.parvi.entity.LedgerCommands.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -55,7 +58,14 @@ class RemoteCallsTest {
     private final ShardedEntities ofCaller = join();
 
     /** Gives all shards to the first node. */
-    private ShardedEntities join() {
+    @Test
+void the_size_of_a_batch_includes_every_part_of_a_command() {
+var text = "€".repeat(2_000);
+var plain = command("a", "Add", 1, "");
+for (var large : List.of(plain.withRoles(List.of(text)), plain.withCauseKey(text), plain.withOrigin(new Origin(text)), plain.withStep(ByteString.copyFromUtf8(text))))
+assertThat(new CallBatch.Item(1, large).bytes()).isGreaterThan(CommandEnvelopes.of(large).getSerializedSize()); }
+
+private ShardedEntities join() {
         await().atMost(SOON).until(() -> readAll(ofOwner));
         return LedgerNodes.join(caller, owner, List.of(new Ledger()));
     }

@@ -114,6 +114,8 @@ class ProvidersTest {
             `exp`:null                                            | exp
             `aud`:[null]                                          | audience
             `iss`:null                                            | iss
+            `iss`:`https://other.invalid` | issuer https://other.invalid is not http
+            `cnf`:{`jkt`:`key`} | DPoP
             `sub`:null                                            | sub
             `aud`:`shop other`                                    | audience
             `aud`:null, `client_id`:`shop`                        | audience

@@ -31,6 +31,9 @@ final class GroupOffsets {
     private final Map<TopicPartition, OffsetHistory> histories = new HashMap<>();
     private final Map<TopicPartition, OffsetAndMetadata> moved = new HashMap<>();
 
+/** The offsets behind the records that the member has got. */
+private final Map<TopicPartition, OffsetAndMetadata> received = new HashMap<>();
+
     GroupOffsets(Consumer<?, ?> consumer, MemberTopics topics, StoreRole store) { this.consumer = consumer; this.topics = topics; this.store = store; }
 
     void onAssigned(Collection<TopicPartition> partitions) {
@@ -39,6 +42,7 @@ final class GroupOffsets {
         var committed = consumer.committed(Set.copyOf(partitions));
         versions.forEach((partition, version) -> {
             var offset = committed.get(partition);
+if (offset != null) received.put(partition, offset);
             var isNew = offset == null || OffsetHistory.parse(offset.metadata()).filter(history -> version.replaces(history.topic())).isPresent();
             histories.put(partition, isNew ? begin(partition) : resume(partition, requireNonNull(offset)));
         });
@@ -89,8 +93,12 @@ var offset = topics.startOf(partition);
 
     private void move(TopicPartition partition, long offset) {
         consumer.seek(partition, offset);
-        moved.put(partition, new OffsetAndMetadata(offset));
-    }
+        moved.put(partition, new OffsetAndMetadata(offset)); received.put(partition, new OffsetAndMetadata(offset)); }
+
+void onReceived(Map<TopicPartition, OffsetAndMetadata> next) { received.putAll(next); }
+
+/** Fetches the records again that a poll has passed but not returned. */
+void rewind() { consumer.assignment().forEach(partition -> consumer.seek(partition, requireNonNull(received.get(partition)))); }
 
     /** Returns the offsets that were chosen since the last call. They should be committed at once, because the lag is counted from there. */
     Map<TopicPartition, OffsetAndMetadata> takeMoved() {

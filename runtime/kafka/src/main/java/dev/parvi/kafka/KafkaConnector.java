@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import java.nio.file.Path;
 import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.http.exchange.HttpSettings;
@@ -22,7 +23,8 @@ public final class KafkaConnector implements Connector {
     public Optional<Connection> of(
             Config config, HttpSettings http, List<Entity<?, ?>> entities, Map<String, Object> handlers) {
         var settings = KafkaSettings.from(config);
-        return settings.isUsed()
+        if (settings.isUsed()) CodecFolder.choose(Path.of(config.getString("parvi.node.data")));
+return settings.isUsed()
                 ? Optional.of(new KafkaConnection(settings, http, entities, handlers))
                 : Optional.empty();
     }

@@ -40,7 +40,7 @@ static KafkaException explained(Throwable failure) {
         var root = causes.get(causes.size() - 1);
         for (var cause : causes) {
             var message = String.valueOf(cause.getMessage());
-            if (cause instanceof LinkageError && cause.toString().matches("(?is).*(snappy|zstd).*")) return "the library for its compression cannot be loaded; set java.io.tmpdir to a folder without noexec, and restart: " + cause;
+            if (isOfCodec(cause)) return "the library for its compression cannot be loaded; set java.io.tmpdir to a folder without noexec, and restart: " + cause;
 if (cause instanceof SslAuthenticationException)
                 return "the TLS connection fails; check " + AT + "client.ssl.truststore.location: " + root;
             if (cause instanceof AuthenticationException)
@@ -58,7 +58,9 @@ if (cause instanceof SslAuthenticationException)
         return root.toString();
     }
 
-    /** Returns the partition whose next record the consumer cannot read, if that is the failure. Only its message names it. */
+    static boolean isOfCodec(Throwable failure) { return failure instanceof Error && failure.toString().matches("(?is).*(snappy|zstd).*"); }
+
+/** Returns the partition whose next record the consumer cannot read, if that is the failure. Only its message names it. */
 static Optional<TopicPartition> partitionOf(KafkaException failure) {
 return UNREADABLE.matcher(String.valueOf(failure.getMessage())).results().findFirst().map(found -> new TopicPartition(found.group(1), Integer.parseInt(found.group(2)))); }
 

@@ -27,8 +27,7 @@ class CommandMappingTest {
     @CsvSource({
         "PROTOBUF, 0805",
         "PROTOBUF, 000000002a 00 0805",
-        // The second message of the file, and the first one inside of its 65th.
-        "PROTOBUF, 000000002a 0202 0805",
+        // The first message inside of the 65th of another file.
         "PROTOBUF, 000000002a 04800100 0805",
         "JSON, 000000002a 7b22616d6f756e74223a357d"
     })
@@ -50,6 +49,12 @@ class CommandMappingTest {
     }
 
     @Test
+void a_header_that_names_another_message_is_refused() { assertThatThrownBy(() -> work(Format.PROTOBUF, KEY, "000000002a 0202 0805")).hasMessageContaining("names bank.v1.WithdrawRequest"); }
+
+@Test
+void binary_keys_do_not_become_one_id() { assertThatThrownBy(() -> work(Format.PROTOBUF, bytes("ff"), "0805")).hasMessageContaining("UTF-8"); }
+
+@Test
     void a_key_of_a_registry_is_no_id() {
         assertThatThrownBy(() -> work(Format.PROTOBUF, bytes("000000002a 06696461"), "0805"))
                 .hasMessageContaining("schema registry");

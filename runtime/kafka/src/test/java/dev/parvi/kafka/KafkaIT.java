@@ -1,5 +1,7 @@
 package dev.parvi.kafka;
 
+import dev.parvi.persistence.EventStore;
+import dev.parvi.core.memory.InMemoryStore;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -56,6 +58,7 @@ import org.slf4j.LoggerFactory;
 class KafkaIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String PASSWORD = "correct";
+private static final EventStore STORE = new InMemoryStore();
     private static final Path SETTINGS = Path.of("..", "..", "samples", "kafka.conf");
 
     @TempDir
@@ -259,7 +262,7 @@ class KafkaIT {
         var entities = InMemoryEntities.of(Clock.systemUTC(), new Account());
         var connection = connect("in = [" + deposits("bad") + ", " + deposits("good") + "]");
         try {
-            connection.start(entities, "letters", StoreRole.getDefaultInstance());
+            connection.start(entities, "letters", STORE, StoreRole.getDefaultInstance());
             var status = cluster.node("A").managementUrl() + "/status";
             await().atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(
@@ -355,7 +358,7 @@ class KafkaIT {
         try {
             for (var member = 0; member < 3; member++) {
                 members.add(connect("in = [" + deposits("busy") + "]"));
-                members.get(member).start(entities, "busy", StoreRole.getDefaultInstance());
+                members.get(member).start(entities, "busy", STORE, StoreRole.getDefaultInstance());
                 for (var end = System.nanoTime() + 8_000_000_000L; System.nanoTime() < end; sent++) {
                     topics.send("busy", "b" + sent % 16, "{\"amount\": 1}");
                     for (var task : BackgroundTask.failing())
@@ -418,7 +421,7 @@ class KafkaIT {
                 .orElseThrow();
         try {
             connection.start(
-                    InMemoryEntities.of(Clock.systemUTC(), new Driver()), "other", StoreRole.getDefaultInstance());
+                    InMemoryEntities.of(Clock.systemUTC(), new Driver()), "other", STORE, StoreRole.getDefaultInstance());
             await().atMost(Duration.ofSeconds(10))
                     .until(() ->
                             messages(log).anyMatch(line -> line.contains("check parvi.kafka.client.sasl.jaas.config")));

@@ -48,7 +48,7 @@ public final class RosterDecider implements JoinDecider {
                 system,
                 NodeSetup.settingsOf(system).formation().isLocal()
                         ? new FounderDecider(system)
-                        : new LowestAddressJoinDecider(system, settings),
+                        : new ContactPointDecider(system, settings),
                 NodeSetup.settingsOf(system).formation().required());
     }
 
@@ -143,7 +143,8 @@ public final class RosterDecider implements JoinDecider {
         }
         var living = addressesIn(roster);
         LOG.info("The store has a living cluster, which this node joins: {}", living);
-        return new JoinOtherSeedNodes(living);
+        founder.progress().onSearch("it has asked " + names(living) + " to let it join. They and this node must reach each other at parvi.node.host and parvi.node.port, here " + Cluster.get(system).selfAddress());
+return new JoinOtherSeedNodes(living);
     }
 
     /** A stop ends the challenge without an answer, so its result proves nothing. */

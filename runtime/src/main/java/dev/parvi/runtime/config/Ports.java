@@ -18,16 +18,15 @@ public final class Ports {
      * @param port the port, or 0 for any free one
      * @param key the prefix of the settings, without {@code .host} and {@code .port}
      */
-    public static void requireFree(String host, int port, String key) {
-        if (!canListen(resolved(host, key), 0))
-            throw StartFailure.of(
-                    StartFailure.Exit.MACHINE,
-                    key + ".host " + host + " is not an address of this machine: choose another one.");
-        if (port != 0 && !canListen(resolved(host, key), port)) throw inUse(host, port, key);
-    }
+    public static void requireFree(String host, int port, String key) { requireFree(host, key + ".host", port, key + ".port"); }
+
+static void requireFree(String host, String hostKey, int port, String portKey) {
+var forwarded = hostKey.equals("parvi.node.host") ? ", or set parvi.node.bind-host if it is forwarded" : "";
+if (!canListen(resolved(host, hostKey), 0)) throw StartFailure.of(StartFailure.Exit.MACHINE, hostKey + " " + host + " is not an address of this machine: choose another one" + forwarded + ".");
+if (port != 0 && !canListen(resolved(host, hostKey), port)) throw taken(host, port, portKey); }
 
     public static void requireFreeForGrpc(String host, int port) {
-        if (!canListen(resolved(host, "parvi.http"), port))
+        if (!canListen(resolved(host, "parvi.http.host"), port))
             throw StartFailure.of(
                     StartFailure.Exit.MACHINE,
                     "The port " + port + " of " + host + " is in use: choose another one with parvi.http.grpc-port.");
@@ -39,7 +38,7 @@ public final class Ports {
         } catch (UnknownHostException e) {
             throw StartFailure.of(
                     StartFailure.Exit.MACHINE,
-                    key + ".host " + host + " is unknown to this machine: correct the name, or use an address.");
+                    key + " " + host + " is unknown to this machine: correct the name, or use an address.");
         }
     }
 
@@ -53,12 +52,14 @@ public final class Ports {
         }
     }
 
-    public static StartFailure inUse(String host, int port, String key) {
+    public static StartFailure inUse(String host, int port, String key) {return taken(host, port, key + ".port"); }
+
+private static StartFailure taken(String host, int port, String key) {
         return StartFailure.of(
                 StartFailure.Exit.MACHINE,
                 "Port " + port + " on " + host + " is taken by another process"
                         + (port <= PRIVILEGED_MAX ? ", or reserved for the system administrator" : "")
-                        + ": choose another with " + key + ".port, or 0 for a free one.");
+                        + ": choose another with " + key + ", or 0 for a free one.");
     }
 
     /** Returns the URL of a server, with 0.0.0.0 if it listens on all addresses. */

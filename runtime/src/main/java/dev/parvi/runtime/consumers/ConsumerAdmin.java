@@ -46,7 +46,7 @@ public final class ConsumerAdmin {
             "Deploy its code again, or give up its work: name it in parvi.node.removed-consumers, and restart a node.";
 
     private static final int PAGE = 500;
-    /** The search for the events of an entity ends after this many pages. */
+    /** A search for events ends after this many pages. */
     private static final int PAGES_MAX = 20;
 
     private static final int SCHEDULED_MAX = 20;
@@ -186,22 +186,26 @@ public final class ConsumerAdmin {
         return view.build();
     }
 
-    /** Returns the time of the first event after the cursor, or the maximum if there is none. */
-    private long oldest(EventConsumer<?> consumer, int worker, String cursor) {
+    /** Returns the time of the first event after the cursor, or the maximum if there is none. A long search takes several calls, and counts as a lag from its start. */
+private long oldest(EventConsumer<?> consumer, int worker, String cursor) {
         var name = consumer.name() + "/" + worker;
         var known = scanned.get(name);
         var at = known != null && known.from().equals(cursor) ? known.to() : cursor;
-        while (true) {
+var since = Math.min(System.currentTimeMillis(), known == null ? Long.MAX_VALUE : known.unfinishedSince());
+scanned.put(name, new Scanned(cursor, at, Long.MAX_VALUE));
+for (var pages = 0; pages < PAGES_MAX; pages++) {
             var page = read(consumer, worker, at, 1);
             if (!page.events().isEmpty()) return time(page.events().get(0));
             at = page.next();
-            scanned.put(name, new Scanned(cursor, at));
+            scanned.put(name, new Scanned(cursor, at, Long.MAX_VALUE));
             // The events that the feed holds back may be for any consumer.
             if (page.isLast())
                 return page.delayMillis() > 0 && page.delayMillis() < Long.MAX_VALUE
                         ? System.currentTimeMillis() - page.delayMillis()
                         : Long.MAX_VALUE;
         }
+scanned.put(name, new Scanned(cursor, at, since));
+return since;
     }
 
     private DeliveryStore.Page read(EventConsumer<?> consumer, int worker, String cursor, int max) {
@@ -335,5 +339,5 @@ public final class ConsumerAdmin {
     }
 
     /** A part of the feed without events for a worker, from the cursor in its position. */
-    private record Scanned(String from, String to) {}
+    private record Scanned(String from, String to, long unfinishedSince) {}
 }

@@ -27,6 +27,8 @@ public final class Readiness {
 
     public static final Verdict WARMING_UP = Verdict.notReady("the node is warming up");
 
+public static final Verdict NO_MEMBER = Verdict.notReady("the node is not yet a member of the cluster");
+
     private final BooleanSupplier isMember;
     private final WarmUp work;
     private volatile boolean isWarm;
@@ -92,7 +94,7 @@ public final class Readiness {
 
     private Verdict checkNow() {
         if (isDraining) return DRAINING;
-        if (!isMember.getAsBoolean()) return Verdict.notReady("the node is not yet a member of the cluster");
+        if (!isMember.getAsBoolean()) return NO_MEMBER;
         if (!isPositioned) return Verdict.notReady("the first positions of new consumers are not stored yet");
         var verdict = roundTrip();
         if (verdict.isReady()) {

@@ -33,7 +33,8 @@ public final class RiskWatch {
     private static final Duration LOCAL_MAX = Duration.ofMillis(1_500);
 
     private static final Duration STORE_MAX = Duration.ofSeconds(10);
-    private static final Executor THREADS =
+    private static final Risk NO_ANSWER = RiskKind.UNCHECKED.found("the store did not answer", "Ask again when it does.");
+private static final Executor THREADS =
             work -> Daemons.of("parvi-risks", work).start();
 
     private final RiskSettings settings;
@@ -55,7 +56,7 @@ public final class RiskWatch {
         this.local = new LocalRisks(node, http, settings, types);
         this.ofNode = new RecentResult<>(() -> CompletableFuture.supplyAsync(local::all, THREADS));
         this.ofStore =
-                new RecentResult<>(() -> CompletableFuture.supplyAsync(() -> test(node.store(), consumers, ofConnectors.apply(node.store())), THREADS));
+                new RecentResult<>(() -> CompletableFuture.supplyAsync(() -> test(node.store(), consumers, ofConnectors), THREADS));
         this.explainer = node.entities().explainer(self, this::ofThisNode);
     }
 
@@ -63,7 +64,14 @@ public final class RiskWatch {
         return explainer;
     }
 
-    private static List<Risk> test(EventStore store, ConsumerAdmin consumers, List<Risk> ofConnectors) { var risks = new ArrayList<>(store.risks()); risks.addAll(ofConnectors);
+    private static List<Risk> test(EventStore store, ConsumerAdmin consumers, Function<EventStore, List<Risk>> ofConnectors) { var risks = new ArrayList<>(store.risks());
+try { risks.addAll(ofStoredData(store, consumers)); risks.addAll(ofConnectors.apply(store)); }
+catch (RuntimeException failure) {
+// The store's own risks may have the reason.
+risks.add(NO_ANSWER); }
+return risks; }
+
+private static List<Risk> ofStoredData(EventStore store, ConsumerAdmin consumers) { var risks = new ArrayList<Risk>();
         risks.addAll(ClusterRisks.ofCopies(Copies.read(new StoreAdapter(store)).join(), System.currentTimeMillis()));
         for (var absent : consumers.absent())
             risks.add(RiskKind.ABSENT_CONSUMERS.found(
@@ -89,7 +97,7 @@ public final class RiskWatch {
                 .copy()
                 .orTimeout(STORE_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(failure ->
-                        List.of(RiskKind.UNCHECKED.found("the store did not answer", "Ask again when it does.")));
+                        List.of(NO_ANSWER));
         var asked = System.currentTimeMillis();
         var answers = explainer.risks().join();
         var risks = new ArrayList<>(ClusterRisks.of(answers, asked, System.currentTimeMillis(), settings.nodes()));

@@ -58,7 +58,9 @@ public final class SystemTables implements RingSource {
     public CompletableFuture<List<Identity>> identities(Predicate<UUID> isAsked) {
         var query = SimpleStatement.newInstance(
                         "SELECT host_id, WRITETIME(host_id) FROM system.local WHERE key = 'local'")
-                .setTimeout(IDENTITY_TIMEOUT);
+                .setTimeout(IDENTITY_TIMEOUT)
+// A guardrail against large pages must not look like a silent server.
+.setPageSize(2);
         return Requests.forEach(
                         localServers().filter(server -> server.getHostId() != null && isAsked.test(server.getHostId())).toList(),
                         server -> ask(server, query)

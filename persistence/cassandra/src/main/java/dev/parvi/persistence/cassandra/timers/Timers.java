@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra.timers;
 
+import java.util.stream.Collectors;
 import dev.parvi.core.timers.Schedule.Excerpt;
 import dev.parvi.persistence.cassandra.timers.TimerReads.Purpose;
 
@@ -71,12 +72,17 @@ this.cleaning = new TimerCleaning(reads, requests.host());
         return append.apply(events).thenCompose(result -> {
             if (!(result instanceof Appended)) return CompletableFuture.completedFuture(result);
             return openTimes(owner)
-                    .thenCompose(open -> change(owner, open, changes, events.lastRevision()))
+                    .thenCompose(open -> change(owner, open, lastOf(changes), events.lastRevision()))
                     .thenApply(changed -> result);
         });
     }
 
-    private CompletableFuture<?> change(String owner, OpenTimes open, List<Change> changes, long number) {
+    /** Leaves out what a later revision replaces. Changes run concurrently, so that one would not find the row by time that it must delete. */
+private static List<Change> lastOf(List<Change> changes) {
+var last = changes.stream().collect(Collectors.toMap(each -> List.of(each.entity(), each.name()), Change::revision, Math::max));
+return changes.stream().filter(each -> Stream.of(each.name(), Change.ALL).allMatch(name -> last.getOrDefault(List.of(each.entity(), name), 0L) <= each.revision())).toList(); }
+
+private CompletableFuture<?> change(String owner, OpenTimes open, List<Change> changes, long number) {
         var first = changes.stream()
                 .filter(change -> !change.isCancellation())
                 .mapToLong(Change::timeMillis)

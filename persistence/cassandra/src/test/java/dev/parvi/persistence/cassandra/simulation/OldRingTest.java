@@ -40,6 +40,13 @@ final class OldRingTest {
     }
 
     @Test
+void timers_that_are_replaced_within_one_batch_leave_no_row() {
+change(50, n -> n == 49 ? Change.cancel("a/1", Change.ALL, 50) : Change.set(timer(n % 2, n + 1, tomorrow + n)));
+
+assertThat(rowsByTime()).isOne();
+assertThat(get(store.timers().of(OWNER, "a/0"))).containsExactly(timer(0, 49, tomorrow + 48)); }
+
+@Test
     void repeated_and_late_changes_leave_the_current_timer_due() {
         var current = timer(0, 3, tomorrow);
         for (var each : List.of(Change.set(current), Change.cancel("a/0", "end", 3), Change.set(current), Change.cancel("a/0", "end", 2),

@@ -79,7 +79,7 @@ public final class StoreOptions {
 
     /** Reports a missing store, because a mistyped path would otherwise look like an empty store. */
     public static void requireExisting(Config config) {
-        var url = PersistenceSettings.from(config).store();
+        var url = orSentence(() -> PersistenceSettings.from(config)).store();
         if (url.startsWith(SQLITE) && !Files.exists(Path.of(url.substring(SQLITE.length()))))
             throw StartFailure.of(
                     StartFailure.Exit.MACHINE, "There is no store at " + url + ": specify it with --store or --data.");
