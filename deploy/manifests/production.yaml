@@ -212,11 +212,11 @@ spec:
               app.kubernetes.io/name: parvi
               app.kubernetes.io/instance: parvi
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -233,6 +233,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            - name: PARVI_NODE_RESTORED_STORE
+              valueFrom:
+                configMapKeyRef: {name: parvi-restore, key: store, optional: true}
             - name: "PARVI_PERSISTENCE_CASSANDRA_PASSWORD"
               valueFrom:
                 secretKeyRef:
@@ -306,7 +309,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: parvi-migrate-069d921c
+  name: parvi-migrate-3643e662
   labels:
     app.kubernetes.io/name: parvi
     app.kubernetes.io/instance: parvi
@@ -324,11 +327,11 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: parvi

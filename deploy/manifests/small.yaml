@@ -348,11 +348,11 @@ spec:
               app.kubernetes.io/name: parvi
               app.kubernetes.io/instance: parvi
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -369,6 +369,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            - name: PARVI_NODE_RESTORED_STORE
+              valueFrom:
+                configMapKeyRef: {name: parvi-restore, key: store, optional: true}
           ports:
             - name: http
               containerPort: 8080
@@ -432,7 +435,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: parvi-migrate-5708969c
+  name: parvi-migrate-0345c8cd
   labels:
     app.kubernetes.io/name: parvi
     app.kubernetes.io/instance: parvi
@@ -450,11 +453,11 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
       serviceAccountName: parvi

@@ -1,3 +1,10 @@
+{{- define "parvi.verifyHooks" }}
+helm.sh/hook: pre-upgrade
+# Keeps the last job and its log.
+helm.sh/hook-delete-policy: before-hook-creation
+argocd.argoproj.io/hook: Sync
+argocd.argoproj.io/sync-wave: "-1"
+{{- end }}
 {{- include "parvi.complete" . }}
 {{- if and .Values.verify.enabled (not .Values.restore.from) }}
 {{- $command := list "verify" "--entities" (ternary "/samples" "/entities" .Values.samples) }}
@@ -10,9 +17,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   name: {{ include "parvi.name" $ }}-verify
-  {{- /* Both tools keep the last job and its log. */}}
-  {{- $hooks := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation" "argocd.argoproj.io/hook" "Sync" "argocd.argoproj.io/sync-wave" "-1" }}
-  {{- include "parvi.jobMetadata" (list . $hooks) | nindent 2 }}
+  {{- include "parvi.jobMetadata" (list . (include "parvi.verifyHooks" . | fromYaml)) | nindent 2 }}
   {{- if .Release.IsUpgrade }}
   {{- with lookup "v1" "ConfigMap" .Release.Namespace (include "parvi.name" $) }}
   # Helm does not uninstall hooks, but Kubernetes deletes the job with its owner.

@@ -371,7 +371,7 @@ class ChartTest {
     }
 
     /** Returns a copy of the chart with a replacement in all files. */
-    private static Chart copy(Path folder, String pattern, String replacement) throws IOException {
+    static Chart copy(Path folder, String pattern, String replacement) throws IOException {
         var source = Path.of("helm");
         try (var files = Files.walk(source, FileVisitOption.FOLLOW_LINKS)) {
             for (var file : files.toList()) {

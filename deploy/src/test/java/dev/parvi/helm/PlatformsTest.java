@@ -1,5 +1,6 @@
 package dev.parvi.helm;
 
+import org.junit.jupiter.api.io.TempDir;
 import java.util.HashMap;
 import java.io.IOException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,16 +11,21 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 /** Checks the rendered chart against the rules of Kubernetes, OpenShift, Argo CD and service meshes. */
 final class PlatformsTest {
-private static final Chart CHART = new Chart(Path.of("helm"));
+
 private static final Map<String, Object> VERIFYING = Map.of("verify.enabled", true);
 private static final Map<String, Object> RESTORING = Map.of("restore.from", "s3://backups/shop");
 
+private final Chart chart;
+
+/** This renderer leaves hooks out. */
+PlatformsTest(@TempDir Path folder) throws IOException { chart = ChartTest.copy(folder, "helm.sh/hook: .*", ""); }
+
 @Test
-void the_platform_can_choose_all_ids() { assertThat(CHART.rendered("small", Map.of("platformIds", true, "enabled", true))).doesNotContain("runAsUser", "runAsGroup", "fsGroup:"); }
+void the_platform_can_choose_all_ids() { assertThat(chart.rendered("small", Map.of("platformIds", true, "enabled", true))).doesNotContain("runAsUser", "runAsGroup", "fsGroup:"); }
 
 @Test
 void the_longest_release_name_and_tag_give_valid_and_distinct_names() throws IOException {
-var objects = ApiObjects.in(CHART.rendered("r".repeat(53), "small", Map.of("verify.enabled", true, "image.tag", "_" + "t".repeat(127))));
+var objects = ApiObjects.in(chart.rendered("r".repeat(53), "small", Map.of("verify.enabled", true, "image.tag", "_" + "t".repeat(127))));
 assertThat(objects).map(object -> kind(object) + name(object)).doesNotHaveDuplicates();
 for (var object : objects) {
 assertThat(name(object)).hasSizeLessThanOrEqualTo(kind(object).equals("StatefulSet") ? 52 : 63);
@@ -49,9 +55,9 @@ assertThat(objects("StatefulSet", VERIFYING)).map(PlatformsTest::wave).containsE
 @Test
 void a_restore_leaves_its_target_where_the_next_nodes_read_it() throws IOException {
 assertThat(objects("ConfigMap", RESTORING)).filteredOn(map -> name(map).equals("parvi-restore")).singleElement().asString().contains("Prune=false", "\"store\":\"cassandra://");
-assertThat(CHART.rendered("small", Map.of())).contains("PARVI_NODE_RESTORED_STORE", "{name: parvi-restore, key: store, optional: true}"); }
+assertThat(chart.rendered("small", Map.of())).contains("PARVI_NODE_RESTORED_STORE", "{name: parvi-restore, key: store, optional: true}"); }
 
-private static List<JsonNode> objects(String kind, Map<String, ?> values) throws IOException { return ApiObjects.in(CHART.rendered("small", values)).stream().filter(object -> kind(object).equals(kind)).toList(); }
+private List<JsonNode> objects(String kind, Map<String, ?> values) throws IOException { return ApiObjects.in(chart.rendered("small", values)).stream().filter(object -> kind(object).equals(kind)).toList(); }
 
 private static int wave(JsonNode object) { return object.at("/metadata/annotations/argocd.argoproj.io~1sync-wave").asInt(); }
 

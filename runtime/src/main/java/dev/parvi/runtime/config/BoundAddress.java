@@ -13,7 +13,7 @@ private static final String ARTERY = "pekko.remote.artery.";
 public static BoundAddress from(Config config) {
 var host = config.getString(ARTERY + "bind.hostname");
 var port = config.getString(ARTERY + "bind.port");
-var announced = config.getInt(ARTERY + "canonical.port");
+var announced = config.getInt("parvi.node.port");
 if (!port.isEmpty() && (!port.matches("\\d{1,5}") || Integer.parseInt(port) > 65_535)) throw StartFailure.usage("parvi.node.bind-port must be a port, but is \"" + port + "\".");
 if (announced == 0 && !config.getString("parvi.node.bind-port").isEmpty()) throw StartFailure.usage("parvi.node.bind-port needs parvi.node.port, the port that is forwarded to it.");
 return new BoundAddress(host.isEmpty() ? config.getString("parvi.node.host") : host, port.isEmpty() ? announced : Integer.parseInt(port)); }

@@ -43,6 +43,7 @@ private static final Executor THREADS =
     private final RecentResult<List<Risk>> ofStore;
     private final Explainer explainer;
     private volatile RiskReport latest = RiskReport.getDefaultInstance();
+private List<Risk> lastOfStore = List.of();
 
     /** Starts to answer the questions of other nodes. */
     public RiskWatch(
@@ -96,8 +97,7 @@ private static List<Risk> ofStoredData(EventStore store, ConsumerAdmin consumers
         var store = ofStore.current()
                 .copy()
                 .orTimeout(STORE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure ->
-                        List.of(NO_ANSWER));
+                .handle((found, failure) -> withEarlier(failure == null ? found : List.of(NO_ANSWER)));
         var asked = System.currentTimeMillis();
         var answers = explainer.risks().join();
         var risks = new ArrayList<>(ClusterRisks.of(answers, asked, System.currentTimeMillis(), settings.nodes()));
@@ -109,7 +109,15 @@ private static List<Risk> ofStoredData(EventStore store, ConsumerAdmin consumers
         return report;
     }
 
-    /** Returns the risks of the last test that are not accepted. */
+    /** Operators wait until a risk is gone, so it stays while the store cannot be tested. */
+private synchronized List<Risk> withEarlier(List<Risk> found) {
+var names = found.stream().map(Risk::getName).toList();
+var all = new ArrayList<>(found);
+if (found.contains(NO_ANSWER)) for (var earlier : lastOfStore) if (!earlier.getRemedy().isEmpty() && !names.contains(earlier.getName())) all.add(earlier);
+lastOfStore = all;
+return all; }
+
+/** Returns the risks of the last test that are not accepted. */
     public List<Risk> open() {
         return latest.getChecksList().stream()
                 .filter(risk -> !risk.getRemedy().isEmpty() && !risk.getAccepted())

@@ -32,7 +32,7 @@ export function ScheduledPage() {
     html`<${Table}
       caption="Scheduled commands"
       heads=${["time", "command", "to", ["every", "rare"], "because of", "by"]}
-      empty="No command is scheduled."
+      empty=${data?.more ? "Only cancelled commands were found so far." : "No command is scheduled."}
       rows=${data.commands.map((command, n) => ({
         key: n,
         cells: [

@@ -33,6 +33,8 @@ final class PostgresConnections {
 /** The SQL state of a server that is starting or stopping. */
 private static final String NOT_ACCEPTING = "57P03";
 
+private static final String STANDBY = "the server is a standby and accepts no writes: use the primary";
+
     /** Changes of a large table take long, whatever the role's limits are. Older servers lack some of these settings. */
     private static final String WITHOUT_TIME_LIMITS =
             "SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN ('statement_timeout', 'lock_timeout',"
@@ -183,6 +185,7 @@ for (var number = first; number < first + count; number++) {
 source.setSocketFactoryArg(Integer.toString(number));
 try {
 var connection = source.getConnection(source.getUser(), source.getPassword());
+if (count > 1) requirePrimary(connection);
 address.set(number % count);
 return connection;
 } catch (SQLException failure) {
@@ -191,6 +194,12 @@ if (unreachable == null || NOT_ACCEPTING.equals(failure.getSQLState())) unreacha
 }}
 throw Objects.requireNonNull(unreachable);
 }
+
+/** Closes a connection to a standby. */
+private static void requirePrimary(Connection connection) throws SQLException {
+try (var query = connection.prepareStatement("SELECT 1 WHERE pg_is_in_recovery()"); var standby = query.executeQuery()) {
+if (standby.next()) throw new SQLException(STANDBY, NOT_ACCEPTING);
+} catch (SQLException failure) { connection.abort(Runnable::run); throw failure; } }
 
 private Session open(boolean readOnly) throws SQLException {
         enter();
@@ -217,7 +226,7 @@ private Session open(boolean readOnly) throws SQLException {
             if (before != 0 && before != session.server) serverChanges.incrementAndGet();
             return session;
         } catch (SQLException | RuntimeException | Error failure) {
-// This address may lead to a standby.
+// This address may lead to a server that was made read-only.
 address.incrementAndGet();
             connection.abort(Runnable::run);
             throw failure;
@@ -343,7 +352,7 @@ address.incrementAndGet();
                 throw new SQLException("the server is older than PostgreSQL 13, which the store needs", CANNOT_CONNECT);
             if (standby)
                 throw new SQLException(
-                        "the server is a standby and accepts no writes: use the primary", CANNOT_CONNECT);
+                        STANDBY, CANNOT_CONNECT);
             if (!syncs && !settings.allowUnsafeServer())
                 throw new SQLException(
                         "the server runs with fsync=off and loses acknowledged events in a crash: set fsync=on"

@@ -12,11 +12,12 @@ import dev.parvi.persistence.cassandra.timers.TimerReads.Purpose;
 
 /**
  * Deletes outdated rows by time before they are due. They remain from earlier releases, from failed changes, and from timers that were cancelled
- * after a postponement. Each round continues behind the previous one, and ends with the first page that is mostly current. Thread-safe.
+ * after a postponement. Each round continues behind the previous one, and ends when it has passed many current timers. Thread-safe.
  */
 final class TimerCleaning {
     private static final Logger LOG = LoggerFactory.getLogger(TimerCleaning.class);
     private static final int PAGE = 100;
+private static final int CURRENT_MAX = 5_000;
     private static final long PAUSE_MILLIS = 200;
 
     private final TimerReads reads;
@@ -30,10 +31,10 @@ final class TimerCleaning {
     void start(String owner, long nowMillis) {
         if (!running.add(owner)) return;
         var last = places.get(owner);
-        clean(owner, last == null || last.millis() < nowMillis ? Place.before(nowMillis) : last);
+        clean(owner, last == null || last.millis() < nowMillis ? Place.before(nowMillis) : last, 0);
     }
 
-    private void clean(String owner, Place from) {
+    private void clean(String owner, Place from, int passed) {
         var unused = host.after(PAUSE_MILLIS).thenCompose(over -> reads.byTime(owner, from, Long.MAX_VALUE, PAGE, Purpose.CLEANING)).whenComplete((page, failure) -> {
             if (failure != null) {
                 if (!host.isClosed()) LOG.info("The rows of cancelled timers of {} will be deleted later: {}", owner, Failures.cause(failure).toString());
@@ -41,8 +42,7 @@ final class TimerCleaning {
             else {
                 var next = Place.behind(page.end());
                 places.put(owner, next);
-                if (page.timers().size() < PAGE) {
-                    clean(owner, next);
+                if (passed < CURRENT_MAX) { clean(owner, next, passed + page.timers().size());
                     return;
                 }
             }

@@ -1,5 +1,6 @@
 package dev.parvi.persistence.cassandra.timers;
 
+import dev.parvi.entity.util.Futures;
 import java.util.stream.Collectors;
 import dev.parvi.core.timers.Schedule.Excerpt;
 import dev.parvi.persistence.cassandra.timers.TimerReads.Purpose;
@@ -99,9 +100,17 @@ private CompletableFuture<?> change(String owner, OpenTimes open, List<Change> c
     /** Deletes the rows by time of the replaced timers last. An event may be delivered again, so the rows of its own revision stay. */
 private CompletableFuture<?> change(String owner, Change change, long number) {
 var before = change.name().equals(Change.ALL) ? reads.of(owner, change.entity()) : reads.find(owner, change.entity(), change.name()).thenApply(found -> found.stream().toList());
-return before.thenCompose(timers -> write(owner, change, number).thenCompose(written -> Requests.forEach(
+return before.thenCompose(timers -> write(owner, change, number).thenCompose(written -> mayBeHidden(change, timers) ? reveal(owner, change.timer()) : Futures.done()).thenCompose(written -> Requests.forEach(
   timers.stream().filter(timer -> timer.revision() < change.revision()).toList(), replaced -> requests.send(cql.removeTime(owner, replaced)))));
 }
+
+/** With other code, an earlier delivery of the same event may have withdrawn or moved the timer, and its row may have been deleted since. */
+private static boolean mayBeHidden(Change change, List<Timer> before) {
+return !change.isCancellation() && before.stream().allMatch(timer -> timer.revision() == change.revision() && timer.timeMillis() != change.timeMillis()); }
+
+private CompletableFuture<Void> reveal(String owner, Timer timer) {
+return reads.hasTime(owner, timer).thenCompose(isDue -> isDue ? Futures.done()
+: reads.find(owner, timer.entity(), timer.name()).thenCompose(stored -> stored.equals(Optional.of(timer)) ? addFirstFreeTime(owner, timer) : Futures.done())); }
 
 private CompletableFuture<?> write(String owner, Change change, long number) {
         if (change.name().equals(Change.ALL))

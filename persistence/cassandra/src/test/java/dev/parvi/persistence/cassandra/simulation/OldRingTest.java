@@ -47,6 +47,16 @@ assertThat(rowsByTime()).isOne();
 assertThat(get(store.timers().of(OWNER, "a/0"))).containsExactly(timer(0, 49, tomorrow + 48)); }
 
 @Test
+void a_timer_that_its_event_sets_again_after_the_cleaning_is_due() {
+change(1, n -> Change.set(timer(0, 1, tomorrow)));
+change(1, n -> Change.cancel("a/0", "end", 1));
+assertThat(get(store.timers().due(OWNER, simulated.loop.millis(), 10))).isEmpty();
+simulated.loop.sleep(1_000);
+change(1, n -> Change.set(timer(0, 1, tomorrow)));
+
+assertThat(get(store.timers().due(OWNER, tomorrow + 1, 10))).containsExactly(timer(0, 1, tomorrow + 1)); }
+
+@Test
     void repeated_and_late_changes_leave_the_current_timer_due() {
         var current = timer(0, 3, tomorrow);
         for (var each : List.of(Change.set(current), Change.cancel("a/0", "end", 3), Change.set(current), Change.cancel("a/0", "end", 2),
