@@ -5,7 +5,7 @@ replicas: 3
 
 image:
   repository: parvi
-  # Default: the chart's appVersion.
+  # Default: the chart's appVersion. A tag of only digits needs quotes, or --set-string.
   tag: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []

@@ -18,20 +18,13 @@
 {{ include "parvi.shortened" (list 42 (include "parvi.name" .)) }}-cassandra
 {{- end }}
 
-{{- define "parvi.tag" -}}
-{{- if kindIs "float64" .Values.image.tag }}
-{{- fail "image.tag is a number, which may have lost digits: put it in quotes." }}
-{{- end }}
-{{- .Values.image.tag | default .Chart.AppVersion }}
-{{- end }}
-
 {{- define "parvi.selector" -}}
 app.kubernetes.io/name: parvi
 app.kubernetes.io/instance: {{ include "parvi.name" $ }}
 {{- end }}
 
 {{- define "parvi.version" -}}
-{{ regexReplaceAll "@.*" (include "parvi.tag" .) "" }}
+{{ regexReplaceAll "@.*" (.Values.image.tag | default .Chart.AppVersion) "" }}
 {{- end }}
 
 {{- define "parvi.labels" -}}
@@ -258,7 +251,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
 {{- define "parvi.image" -}}
-image: {{ printf "%s:%s" .Values.image.repository (include "parvi.tag" .) | quote }}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{- end }}
 

@@ -46,6 +46,11 @@ assertThat(SERVER.get(wallet, "Min-Revision", tag).statusCode()).isEqualTo(200);
 for (var status : List.of(200, 412)) assertThat(SERVER.post(wallet + "/deposit", "{\"amount\": 1}", "If-Match", tag).statusCode()).isEqualTo(status); }
 
 @Test
+void a_body_that_looks_like_a_swallowed_line_end_is_served_and_ends_its_connection() {
+var request = "POST /wallet/b/deposit HTTP/1.1\r\nHost: h\r\nContent-Type: application/protobuf\r\nContent-Length: 7\r\n\r\n\b\1z\3\u00e8\n\n";
+assertThat(SERVER.raw(request.getBytes(StandardCharsets.ISO_8859_1))).startsWith("HTTP/1.1 200").contains("Connection: close"); }
+
+@Test
 void a_retry_with_the_older_name_of_the_key_counts_once() {
 for (var n = 0; n < 2; n++) assertThat(SERVER.post("/wallet/x/deposit", "{\"amount\": 1}", "X-Idempotency-Key", "k").body()).contains("\"1\""); }
 

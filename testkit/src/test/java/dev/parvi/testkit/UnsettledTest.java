@@ -213,6 +213,21 @@ final class UnsettledTest extends ErrandFixture {
     }
 
     @Test
+void a_child_whose_undo_drops_a_rejection_is_not_undone() {
+release(process -> {
+if (process.id().startsWith("refund")) throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "too late");
+if (!process.id().equals("e")) return;
+for (var id : List.of("dropped", "handled", "caught")) {
+var child = process.startChild(() -> ErrandClient.of(process).run(id, note(id, 0)), booked -> refund(process, booked));
+process.sleep(ofMinutes(1));
+var line = id + " " + child.cancel();
+process.step("note", line, key -> log.add(line)); } });
+runToEnd();
+
+assertThat(log).containsExactly("dropped false", "handled true", "caught true");
+assertThat(unsettledKeys()).containsExactly("errand/dropped"); }
+
+@Test
     void a_cancellation_neither_interrupts_nor_repeats_the_undo_of_a_child() {
         release(process -> {
             if (!process.id().equals("e")) return;
@@ -304,7 +319,15 @@ final class UnsettledTest extends ErrandFixture {
         });
     }
 
-    private void runToEnd() {
+    private static void refund(ProcessContext process, Note booked) {
+var id = "refund-" + booked.getText();
+if (booked.getText().equals("caught")) {
+try { ErrandClient.blocking(process).run(id, booked); } catch (Rejection tooLate) { process.step("complain", key -> {}); }
+} else {
+var refund = ErrandClient.of(process).run(id, booked);
+var unused = booked.getText().equals("handled") ? refund.exceptionally(tooLate -> booked) : refund; } }
+
+private void runToEnd() {
         start("e");
         entities.advance(ofDays(2));
     }

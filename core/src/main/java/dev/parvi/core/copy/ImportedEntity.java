@@ -59,7 +59,8 @@ public final class ImportedEntity {
      * @param beforeAppend called before each append, so not if the target has all events
      */
     ImportedEntity(EventStore target, String entity, boolean isSame, Runnable beforeAppend) {
-        this.isSame = isSame;
+        // Only the last entry about a topic counts, and any store may have its own.
+this.isSame = isSame || DataKind.of(entity) == DataKind.TOPICS;
         this.beforeAppend = beforeAppend;
         this.target = target;
         this.entity = entity;

@@ -1,5 +1,7 @@
 package dev.parvi.core.process;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.ProcessCall;
@@ -14,20 +16,23 @@ final class ChildTask<T> implements StartedTasks.Work<T> {
     private final int place;
     private final Supplier<ProcessCall> end;
     private final CompletableFuture<T> result;
-    private final @Nullable Consumer<T> undo;
+    private final @Nullable Predicate<T> undo;
 
     /** The commands of an undo that has begun must not be sent again by the compensations. */
     private boolean hasUndoBegun;
 
     private boolean isUndone;
 
-    /** @param end waits for the child, completes its future, and returns its outcome */
+    /**
+ * @param end waits for the child, completes its future, and returns its outcome
+ * @param undo returns whether it has left no effect
+ */
     ChildTask(
             TurnRunner.Scope scope,
             int place,
             Supplier<ProcessCall> end,
             CompletableFuture<T> result,
-            @Nullable Consumer<T> undo) {
+            @Nullable Predicate<T> undo) {
         this.scope = scope;
         this.place = place;
         this.end = end;
@@ -56,8 +61,9 @@ final class ChildTask<T> implements StartedTasks.Work<T> {
             var journal = scope.journal();
             var before = journal.madeCalls();
             try {
-                journal.undoChild(() -> code.accept(result.join()));
-                return true;
+                var isComplete = new AtomicBoolean();
+journal.undoChild(() -> isComplete.set(code.test(result.join())));
+return isComplete.get();
             } finally {
                 hasUndoBegun = journal.madeCalls() > before;
             }

@@ -44,6 +44,10 @@ final class ProcessCommands {
     private final FunctionGuard guard;
     private final CallJournal journal;
     private final boolean isJournaled;
+
+/** The outcomes of the commands of the undo that is running. */
+private @Nullable List<CommandFuture<?>> ofUndo;
+
     private final Map<String, Integer> counts = new HashMap<>();
     private final Map<List<Object>, Asked> children = new HashMap<>();
 
@@ -108,7 +112,9 @@ final class ProcessCommands {
         var named = visit == null
                 ? named(command, partName() + scope.keys().useOf(command.entity()), counts, "")
                 : named(command, visit.fanOut, visit.counts, command.entity().equals(visit.entity) ? "" : visit.entity);
-        var asked = new Asked(named, awaitsEnd, visit, new Deferred<>());
+        var answer = new CommandFuture<CommandOutcome>(this::requireDone);
+if (ofUndo != null && visit == null) ofUndo.add(answer);
+var asked = new Asked(named, awaitsEnd, visit, answer);
         if (group != null) group.add(asked);
         else send(List.of(asked));
         return asked.answer;
@@ -132,7 +138,7 @@ final class ProcessCommands {
         asked.isTask = true;
         asked.hasUndo = undo != null;
         record(round);
-        var child = new ChildTask<>(scope, asked.call.getPlace(), () -> awaitTask(asked, result), result, undo);
+        var child = new ChildTask<>(scope, asked.call.getPlace(), () -> awaitTask(asked, result), result, undo == null ? null : value -> isCompleteAfter(() -> undo.accept(value)));
         if (undo != null) scope.run().undoOnFailure(child::undo);
         if (Calls.isOpen(asked.call)) {
             if (!journal.mayResume()) throw journal.endPart();
@@ -143,7 +149,15 @@ final class ProcessCommands {
         return child;
     }
 
-    private ProcessCall awaitTask(Asked asked, CompletableFuture<?> result) {
+    /** Runs the undo of a child. Returns false if it has ignored a rejection, so that the child's effect may stand. */
+private boolean isCompleteAfter(Runnable undo) {
+var outer = ofUndo;
+var answers = new ArrayList<CommandFuture<?>>();
+ofUndo = answers;
+try { undo.run(); } finally { ofUndo = outer; }
+return answers.stream().noneMatch(CommandFuture::isDroppedFailure); }
+
+private ProcessCall awaitTask(Asked asked, CompletableFuture<?> result) {
         awaitChildren(List.of(asked));
         if (!isAnswered(asked)) throw journal.endPart();
         asked.answer.complete(outcomeOf(asked));
@@ -445,35 +459,8 @@ final class ProcessCommands {
     }
 
     /** The calls of a group are sent when its code has returned, so code that waits for one would never return. A visit may wait for its own. */
-    private final class Deferred<T> extends CompletableFuture<T> {
-        @Override
-        public <U> CompletableFuture<U> newIncompleteFuture() {
-            return new Deferred<>();
-        }
-
-        @Override
-        public T join() {
-            requireDone();
-            return super.join();
-        }
-
-        @Override
-        public T get() throws InterruptedException, ExecutionException {
-            requireDone();
-            return super.get();
-        }
-
-        @Override
-        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException {
-            return get();
-        }
-
-        private void requireDone() {
-            if (isDone()) return;
-            guard.enter();
-            if (visit != null) sendGroup();
-            if (!isDone())
-                throw guard.misuse("the code of all(...) or startChild must not wait; use clients that return futures");
-        }
-    }
+    private void requireDone(CompletableFuture<?> awaited) {
+guard.enter();
+if (visit != null) sendGroup();
+if (!awaited.isDone()) throw guard.misuse("the code of all(...) or startChild must not wait; use clients that return futures"); }
 }

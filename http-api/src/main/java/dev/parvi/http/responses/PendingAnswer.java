@@ -131,7 +131,8 @@ Client client() {
         try {
             var translated =
                     protocol == null ? filter.withPlacement(request, response, target) : protocol.translate(response);
-            return filter.apply(request, isLast ? Answers.closing(translated) : translated);
+            // A later request would be refused for a header that is not ASCII.
+return filter.apply(request, isLast || client.mayHideLineEnd() ? Answers.closing(translated) : translated);
         } catch (RuntimeException | Error failure) {
             outcome = ProblemKind.INTERNAL.code();
             return Answers.closing(Answers.internal(failure));

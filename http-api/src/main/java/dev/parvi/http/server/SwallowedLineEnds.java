@@ -4,7 +4,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Searches the bytes of a connection for an incomplete UTF-8 character that swallows a line end, with only white space up to the next one. Pekko trims
- * both off the value of a header, so the request does not show that the end of its head was missed. A binary body rarely has the same bytes.
+ * both off the value of a header, so the request does not show that the end of its head was missed. A binary body can have the same bytes, and is then the last of its connection.
  */
 final class SwallowedLineEnds {
 private int missingBytes;

@@ -236,6 +236,8 @@ String offsetReset() {
 var all = new AbstractConfig(new ConfigDef(), settings.client(), false).originals();
 return all.getOrDefault(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest").toString().strip(); }
 
+boolean compresses() { return !settings.client().getOrDefault(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none").equals("none"); }
+
 /** Returns where a new consumer group begins. */
 OffsetSpec firstOffsets() {
 var reset = offsetReset().split(":", 2);

@@ -60,7 +60,7 @@ final class CommandMapping implements RecordMapping {
     @Override
     public Work of(ConsumerRecord<byte[], byte[]> record) {
         if (record.value() == null) throw new IllegalArgumentException("the record has no value");
-        Function<MessageOrBuilder, String> idOf = read -> idField == null ? key(record) : (String) read.getField(idField);
+        Function<MessageOrBuilder, String> idOf = read -> idField == null ? key(record) : idIn(read, idField);
 var request = request(record.value(), idOf);
 var id = idOf.apply(request);
         return new Work(new EntityName(type.name(), id).text(), entities -> send(entities, id, request));
@@ -76,7 +76,9 @@ var id = idOf.apply(request);
         }
     }
 
-    private static String key(ConsumerRecord<byte[], byte[]> record) {
+    private static String idIn(MessageOrBuilder request, FieldDescriptor field) { var id = (String) request.getField(field); if (id.isEmpty()) throw new IllegalArgumentException(field.getName() + ", the id of the entity, is empty"); return id; }
+
+private static String key(ConsumerRecord<byte[], byte[]> record) {
         if (record.key() == null) throw new IllegalArgumentException("the record has no key");
         if (RegistryHeader.isIn(record.key()))
             throw new IllegalArgumentException(

@@ -45,6 +45,9 @@ private final Predicate<String> isInCircle;
     /** A compacted topic refuses records without a key. */
 private boolean needsKeys;
 
+/** With compression, the size of one refused letter says nothing about the others. */
+private boolean awaitsEach;
+
 /** @param isInCircle whether the dead letters of a topic would return to it */
 DeadLetters(ClientProperties properties, String topic, Predicate<String> isInCircle) { this.isInCircle = isInCircle;
         this.properties = properties;
@@ -68,7 +71,8 @@ DeadLetters(ClientProperties properties, String topic, Predicate<String> isInCir
             Map<TopicPartition, OffsetAndMetadata> offsets,
             ConsumerGroupMetadata group) {
         if (isClosed) throw new IllegalStateException("the node has left the consumer group");
-        var written = new ArrayList<>(letters);
+        awaitsEach = false;
+var written = new ArrayList<>(letters);
 written.removeIf(this::wouldReturn);
 while (!tryToWrite(written, offsets, group)) if (isClosed) throw new IllegalStateException("the node has left the consumer group");
 for (var letter : letters) if (wouldReturn(letter))
@@ -89,6 +93,7 @@ return origin.equals(topic) || letter.isRepeated() && isInCircle.test(origin); }
 /** Returns false if the topic has refused a letter, which is then changed for the next attempt. */
 private boolean tryToWrite(List<DeadLetter> letters, Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group) {
 var largest = 0L;
+Predicate<DeadLetter> isSuspect = any -> false;
 try {
             var writer = producer();
             // Each record would wait for a missing topic again.
@@ -97,22 +102,24 @@ try {
             for (var letter : letters) {
                 var sent = writer.send(letter.to(topic, needsKeys));
 // A failure ends the transaction and all of its records, so only a wait shows which size has caused it.
-if (letter.bytes() <= largest) continue;
+if (letter.bytes() <= largest && !awaitsEach) continue;
 largest = letter.bytes();
+isSuspect = awaitsEach ? letter::equals : other -> other.bytes() >= letter.bytes();
 KafkaFailures.await(sent);
             }
             writer.sendOffsetsToTransaction(offsets, group);
             writer.commitTransaction(); return true;
 } catch (RuntimeException | Error failure) { abort(failure); disconnect();
-if (adapt(letters, largest, KafkaFailures.causes(failure))) return false;
+if (adapt(letters, isSuspect, KafkaFailures.causes(failure))) return false;
 throw failure; } }
 
 /** Returns whether another attempt may succeed. */
-private boolean adapt(List<DeadLetter> letters, long refusedBytes, List<Throwable> causes) {
+private boolean adapt(List<DeadLetter> letters, Predicate<DeadLetter> isSuspect, List<Throwable> causes) {
 if (!needsKeys && causes.stream().anyMatch(InvalidRecordException.class::isInstance)) { needsKeys = true; return true; }
 var isTooLarge = causes.stream().anyMatch(cause -> cause instanceof RecordTooLargeException || cause instanceof RecordBatchTooLargeException);
-if (!isTooLarge || refusedBytes == 0) return false;
-letters.replaceAll(letter -> letter.bytes() < refusedBytes ? letter : letter.shortened());
+if (!isTooLarge || letters.stream().filter(isSuspect).allMatch(letter -> letter.bytes() == 0)) return false;
+if (properties.compresses() && !awaitsEach) awaitsEach = true;
+else letters.replaceAll(letter -> isSuspect.test(letter) ? letter.shortened() : letter);
 return true; }
 
     /** Readers of the topic would wait for an open transaction. */

@@ -49,8 +49,8 @@ if (offset != null) received.put(partition, offset);
     }
 
     private OffsetHistory begin(TopicPartition partition) {
-        if (topics.stopsAtGaps()) throw new NoOffsetForPartitionException(partition);
-var offset = topics.startOf(partition);
+        if (topics.stopsAtGaps() && topics.startOf(partition).isPresent()) throw new NoOffsetForPartitionException(partition);
+var offset = topics.startOf(partition).orElse(0L);
         move(partition, offset);
         return new OffsetHistory(store.getGeneration(), List.of(new OffsetHistory.Point(0, offset)));
     }
@@ -81,7 +81,7 @@ var offset = topics.startOf(partition);
                 move(partition, first);
             } else {
                 var known = divergent.get(partition);
-                var offset = known != null ? known.offset() : Math.max(first, Math.min(topics.startOf(partition), endOf(partition)));
+                var offset = known != null ? known.offset() : Math.max(first, Math.min(topics.startOf(partition).orElse(0L), endOf(partition)));
                 topics.onGap(partition, "has lost its end, where offset " + position + " was next, and is read again from " + offset);
                 histories.put(partition, requireNonNull(histories.get(partition)).upTo(offset));
                 move(partition, offset);
@@ -112,6 +112,7 @@ void rewind() { consumer.assignment().forEach(partition -> consumer.seek(partiti
     OffsetAndMetadata toCommit(TopicPartition partition, OffsetAndMetadata offset) {
         var history = requireNonNull(histories.get(partition)).with(offset.offset(), System.currentTimeMillis());
         histories.put(partition, history);
-        return new OffsetAndMetadata(offset.offset(), offset.leaderEpoch(), history.of(topics.versionOf(partition.topic()).tag()).text());
+        var version = topics.versionOf(partition.topic());
+return new OffsetAndMetadata(offset.offset(), offset.leaderEpoch(), history.of(version.tag(), version.renewedMillis()).text());
     }
 }

@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import java.util.Collection;
 import java.util.stream.Collectors;
@@ -37,13 +38,13 @@ final class MemberTopics implements AutoCloseable {
     private final Map<String, Version> versions = new HashMap<>();
 
     /** One of the topics that have had a name. */
-    record Version(String id, String keySuffix, ReadTopic stored) {
+    record Version(String id, long renewedMillis, ReadTopic stored) {
         /** Returns the number by which committed offsets name this version. */
         long tag() { return OffsetHistory.tagOf(id); }
 
         /** Returns whether an offset with this tag belongs to a topic that was deleted. */
         boolean replaces(long tag) {
-            return stored.getVersionsList().stream().anyMatch(each -> OffsetHistory.tagOf(each.getId()) == tag && !each.getKeySuffix().equals(keySuffix));
+            return stored.getVersionsList().stream().anyMatch(each -> OffsetHistory.tagOf(each.getId()) == tag && each.getRenewedMillis() != renewedMillis);
         }
     }
 
@@ -76,17 +77,21 @@ final class MemberTopics implements AutoCloseable {
     Version versionOf(String topic) {
         return versions.computeIfAbsent(topic, first -> {
             var id = idOf(topic).orElseThrow(() -> new KafkaException("the topic " + topic + " does not exist"));
-            var stored = new StoredTopic(store, topic).identify(String.valueOf(KafkaFailures.await(admin.describeCluster().clusterId())), id);
+            var stored = new StoredTopic(store, topic).identify(String.valueOf(KafkaFailures.await(admin.describeCluster().clusterId())), id, committedRenewal(id));
             var version = stored.getVersionsList().stream().filter(each -> each.getId().equals(id)).findAny().orElseThrow();
-            return new Version(id, version.getKeySuffix(), stored);
+            return new Version(id, version.getRenewedMillis(), stored);
         });
     }
 
-    /** Returns where a partition without a committed offset begins. */
-    long startOf(TopicPartition partition) {
+    private long committedRenewal(String id) {
+return KafkaFailures.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()).values().stream().filter(Objects::nonNull)
+.flatMap(offset -> OffsetHistory.parse(offset.metadata()).stream()).filter(history -> history.topic() == OffsetHistory.tagOf(id)).mapToLong(OffsetHistory::renewedMillis).max().orElse(0); }
+
+/** Returns where the group began. A partition that did not exist then is read from offset 0. */
+Optional<Long> startOf(TopicPartition partition) {
         var version = versionOf(partition.topic());
         var start = version.stored.getStartsOrThrow(group);
-        return start.getTopicId().equals(version.id) ? start.getOffsetsOrDefault(partition.partition(), 0) : 0;
+        return start.getTopicId().equals(version.id) ? Optional.ofNullable(start.getOffsetsMap().get(partition.partition())) : Optional.empty();
     }
 
     /** Returns whether these topics are still the same, so that all records fetched before this call belong to their versions. */

@@ -79,7 +79,7 @@ ends.keySet().removeIf(partition -> batches.containsKey(partition) || rejected.c
 ends.putAll(received.nextOffsets());
 var begun = new ArrayList<Batch>();
 ends.forEach((partition, next) -> {
-var batch = new Batch(received.records(partition), next, topics.versionOf(partition.topic()).keySuffix());
+var batch = new Batch(received.records(partition), next, topics.versionOf(partition.topic()).renewedMillis());
             batches.put(partition, batch);
             begun.add(batch);
         });

@@ -15,10 +15,11 @@ import java.util.stream.Collectors;
  * timestamps of records cannot replace it, because a record may be handled long after it was written.
  *
  * @param generation that of the store which has the outcomes of all records before the committed offset
- * @param topic the {@linkplain #tagOf tag} of the topic's id, or 0. The text has it as a further first point, which earlier releases keep and pass over
+ * @param topic the {@linkplain #tagOf tag} of the topic's id, or 0
+ * @param renewedMillis when the topic was found created again, in whole seconds, or 0. The text has both in a further first point, which earlier releases keep and pass over
  * @param points oldest first. The time 0 marks the offset at which the consumer group began
  */
-record OffsetHistory(long generation, long topic, List<Point> points) {
+record OffsetHistory(long generation, long topic, long renewedMillis, List<Point> points) {
     /** Allows for the differences between clocks. */
     static final Duration MARGIN = Duration.ofMinutes(10);
 
@@ -27,22 +28,25 @@ record OffsetHistory(long generation, long topic, List<Point> points) {
     /** Brokers accept 4096 characters by default. Only a clock that jumps leaves so many points. */
     private static final int POINTS_MAX = 80;
 
-    private static final String START = "parvi ";
+    /** A number of the text has 18 digits, of which the seconds take ten. */
+private static final long TAGS = 100_000_000;
+
+private static final String START = "parvi ";
     private static final Pattern TEXT = Pattern.compile(START + "\\d{1,18}( \\d{1,18}:\\d{1,18})*");
 
     /** All records before the offset had their outcomes at this time. */
     record Point(long millis, long offset) {}
 
-    OffsetHistory(long generation, List<Point> points) { this(generation, 0, points); }
+    OffsetHistory(long generation, List<Point> points) { this(generation, 0, 0, points); }
 
 /** Committed offsets contain the result, so it must never change. */
-static long tagOf(String topicId) { return Uuid.fromString(topicId).getLeastSignificantBits() & Long.MAX_VALUE >> 4; }
+static long tagOf(String topicId) { return 1 + Math.floorMod(Uuid.fromString(topicId).getLeastSignificantBits(), TAGS - 1); }
 
 /** Returns the history with this tag, and with the start that has to follow a tag. */
-OffsetHistory of(long tag) {
+OffsetHistory of(long tag, long renewed) {
 var all = new ArrayList<>(points);
 if (all.isEmpty() || all.get(0).millis != 0) all.add(0, new Point(0, 0));
-return new OffsetHistory(generation, tag, List.copyOf(all)); }
+return new OffsetHistory(generation, tag, renewed, List.copyOf(all)); }
 
 /** Returns the history of a partition that is read again from this offset. */
 OffsetHistory upTo(long offset) { return new OffsetHistory(generation, points.stream().filter(point -> point.offset <= offset).toList()); }
@@ -58,12 +62,12 @@ OffsetHistory upTo(long offset) { return new OffsetHistory(generation, points.st
                 .toList();
         var generation = Long.parseLong(words.get(0));
 var hasTag = points.size() > 1 && points.get(1).millis == 0;
-return Optional.of(hasTag ? new OffsetHistory(generation, points.get(0).offset, points.subList(1, points.size())) : new OffsetHistory(generation, points));
+return Optional.of(hasTag ? new OffsetHistory(generation, points.get(0).offset % TAGS, points.get(0).offset / TAGS * 1_000, points.subList(1, points.size())) : new OffsetHistory(generation, points));
     }
 
     String text() {
         return START
-                + generation + (topic == 0 ? "" : " 0:" + topic)
+                + generation + (topic == 0 ? "" : " 0:" + (renewedMillis / 1_000 * TAGS + topic))
                 + points.stream()
                         .map(point -> " " + point.millis + ":" + point.offset)
                         .collect(Collectors.joining());

@@ -1,5 +1,6 @@
 package dev.parvi.kafka;
 
+import java.util.List;
 import dev.parvi.core.logs.DataKind;
 import java.time.Duration;
 import dev.parvi.persistence.EventStore;
@@ -32,22 +33,26 @@ record StoredTopic(EventStore store, String name) {
         change(known -> known.containsStarts(group) ? known : known.toBuilder().putStarts(group, start.get()).build());
     }
 
-    /** Returns all that is stored, including a version with this id. */
-    ReadTopic identify(String cluster, String id) {
-        change(known -> withVersion(known, cluster, id));
-        return read().message();
-    }
+    /**
+ * Returns all that is stored, including a version with this id.
+ *
+ * @param renewedMillis what the group's offsets say of this version, or 0. A restored store may not know it
+ */
+ReadTopic identify(String cluster, String id, long renewedMillis) {
+var version = TopicVersion.newBuilder().setCluster(cluster).setId(id).setRenewedMillis(renewedMillis).build();
+change(known -> withVersion(known, version));
+return read().message(); }
 
-    /** A topic in another cluster may be a mirror with the same records, so their keys stay. */
-    private ReadTopic withVersion(ReadTopic known, String cluster, String id) {
-        var versions = known.getVersionsList();
-        if (versions.stream().anyMatch(each -> each.getId().equals(id))) return known;
-        var last = versions.isEmpty() ? TopicVersion.getDefaultInstance() : versions.get(versions.size() - 1);
-        var isCreatedAgain = last.getCluster().equals(cluster) && !last.getId().equals(Uuid.ZERO_UUID.toString()) && !id.equals(Uuid.ZERO_UUID.toString());
-        var version = TopicVersion.newBuilder().setCluster(cluster).setId(id).setKeySuffix(isCreatedAgain ? "/" + id : last.getKeySuffix());
-        var next = known.toBuilder().addVersions(version).build();
-        return isCreatedAgain ? withGap(next, "the topic " + name + " was created again with the id " + id + ", and is read from its start. Unread records of the old topic are gone") : next;
-    }
+/** A topic in another cluster may be a mirror with the same records, so their keys stay. */
+private ReadTopic withVersion(ReadTopic known, TopicVersion found) {
+var versions = known.getVersionsList();
+if (versions.stream().anyMatch(each -> each.getId().equals(found.getId()))) return known;
+var last = versions.isEmpty() ? TopicVersion.getDefaultInstance() : versions.get(versions.size() - 1);
+var hasIds = !List.of(last.getId(), found.getId()).contains(Uuid.ZERO_UUID.toString());
+var isCreatedAgain = found.getRenewedMillis() != 0 ? found.getRenewedMillis() != last.getRenewedMillis() : hasIds && last.getCluster().equals(found.getCluster());
+var renewed = found.getRenewedMillis() != 0 ? found.getRenewedMillis() : isCreatedAgain ? Math.max(last.getRenewedMillis() + 1_000, Instant.now().getEpochSecond() * 1_000) : last.getRenewedMillis();
+var next = known.toBuilder().addVersions(found.toBuilder().setRenewedMillis(renewed)).build();
+return isCreatedAgain ? withGap(next, "the topic " + name + " was created again with the id " + found.getId() + ", and is read from its start. Unread records of the old topic are gone") : next; }
 
     /** Reports a gap once, however many nodes meet it. Call this before an offset behind the gap is committed. */
     void onGap(String description) {

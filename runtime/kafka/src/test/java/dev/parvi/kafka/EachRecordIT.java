@@ -1,5 +1,8 @@
 package dev.parvi.kafka;
 
+import java.math.BigInteger;
+import java.util.Random;
+import java.util.stream.Stream;
 import dev.parvi.samples.bank.Account;
 import dev.parvi.samples.bank.AccountClient;
 import org.junit.jupiter.api.AfterAll;
@@ -45,11 +48,12 @@ private static final String LATEST = "client.auto.offset.reset = latest";
 private static KafkaServer broker;
 private static Topics topics;
 
-private final EventStore store = new InMemoryStore();
+private EventStore store = new InMemoryStore();
 private final EntityClient entities = InMemoryEntities.of(Clock.systemUTC(), new Account());
 private final String topic = "t" + UUID.randomUUID();
 private final String letters = topic + ".dead-letters";
 private final List<KafkaConnection> running = new ArrayList<>();
+private StoreRole role = StoreRole.getDefaultInstance();
 
 @BeforeAll static void startBroker(@TempDir Path folder) { broker = KafkaServer.start(folder, 0); topics = new Topics(broker.address()); }
 
@@ -71,6 +75,25 @@ createAgain(7);
 start(LATEST);
 awaitBalance(sum + 7);
 assertThat(risks()).hasSize(4).allMatch(risk -> risk.contains(topic + " was created again")); }
+
+@Test
+void a_restored_store_that_knows_nothing_of_the_topic_gives_its_records_the_same_keys() {
+topics.deposit(topic, 0, "ann", 2);
+start(""); awaitBalance(2); createAgain(30); awaitBalance(32); stop();
+
+store = new InMemoryStore();
+role = StoreRole.newBuilder().setGeneration(7).build();
+topics.deposit(topic, 0, "ann", 1);
+start(""); awaitLag(0); awaitBalance(33); }
+
+@Test
+void with_compression_only_the_letter_that_does_not_fit_loses_its_value() {
+topics.create(letters, Map.of("max.message.bytes", "32000"));
+var random = new BigInteger(400_000, new Random(1)).toString(32);
+topics.write(Stream.of("x".repeat(100_000), random, "y".repeat(90_000)).map(value -> new ProducerRecord<>(topic, "ann", value)).toList());
+start("client.compression.type = gzip");
+
+assertThat(await().atMost(WAIT_MAX).until(() -> topics.read(letters), all -> all.size() == 3)).map(letter -> letter.value() != null).containsExactly(true, false, true); }
 
 @Test
 void records_that_retention_has_removed_are_reported_with_their_offsets() {
@@ -163,7 +186,7 @@ private String settings(String more) { return "parvi.kafka { servers = \"" + bro
 private void start(String more) {
 var config = ConfigFactory.parseString(settings(more)).withFallback(ConfigFactory.load()).resolve();
 running.add(new KafkaConnection(KafkaSettings.from(config), HttpSettings.from(config), List.of(new Account()), Map.of()));
-running.get(0).start(entities, topic, store, StoreRole.getDefaultInstance()); }
+running.get(0).start(entities, topic, store, role); }
 
 private List<String> risks() { return running.get(0).risks(store).stream().map(Risk::getWhat).toList(); }
 
