@@ -42,8 +42,8 @@ public interface ListStore {
      */
     default void grow(long index) {}
 
-/** Deletes obsolete entries of an index in the background, if the store can have any. Call it every few seconds, on one node. */
-default void sweep(long index) {}
+    /** Deletes obsolete entries of an index in the background, if the store can have any. Call it every few seconds, on one node. */
+    default void sweep(long index) {}
 
     /**
      * A page of a list.

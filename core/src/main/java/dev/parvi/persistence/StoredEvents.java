@@ -1,6 +1,5 @@
 package dev.parvi.persistence;
 
-import dev.parvi.protobuf.Tombstone;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -14,6 +13,7 @@ import dev.parvi.persistence.EventStore.StoredEvent;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.JournalRecord;
 import dev.parvi.protobuf.ProcessEvent;
+import dev.parvi.protobuf.Tombstone;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -92,16 +92,17 @@ public final class StoredEvents {
     }
 
     /** Returns whether the append deletes, erases or expires its entity. */
-public static boolean forgets(EventLog.Append append) {
-var revision = append.expectedRevision();
-for (var each : append.records()) {
-revision++;
-var event = record(new StoredEvent(append.entity(), revision, append.writer(), each.bytes()));
-if (OwnEvents.forgets(event, revision) || OwnEvents.kindOf(event) instanceof Tombstone) return true;
-}
-return false; }
+    public static boolean forgets(EventLog.Append append) {
+        var revision = append.expectedRevision();
+        for (var each : append.records()) {
+            revision++;
+            var event = record(new StoredEvent(append.entity(), revision, append.writer(), each.bytes()));
+            if (OwnEvents.forgets(event, revision) || OwnEvents.kindOf(event) instanceof Tombstone) return true;
+        }
+        return false;
+    }
 
-/** Returns the append that stores these events. */
+    /** Returns the append that stores these events. */
     public static EventLog.Append toAppend(LogAppend append, String writer, List<EventLog.Append> companions) {
         var records = append.events().stream().map(StoredEvents::toRecord).toList();
         return new EventLog.Append(append.log(), append.expectedHead(), writer, records, companions);

@@ -1,7 +1,7 @@
 package dev.parvi.persistence;
 
-import dev.parvi.core.timers.Schedule.Excerpt;
 import dev.parvi.core.timers.Schedule;
+import dev.parvi.core.timers.Schedule.Excerpt;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import java.util.List;
@@ -20,7 +20,8 @@ public interface TimerStore extends Schedule {
     CompletableFuture<AppendResult> change(Append append, List<Change> changes);
 
     /** Returns the earliest timers in the order of their times, for any process. Never writes. */
-    default CompletableFuture<Excerpt> earliest(String owner, int max) { return due(owner, Long.MAX_VALUE, max).thenApply(page -> Excerpt.of(page, max));
+    default CompletableFuture<Excerpt> earliest(String owner, int max) {
+        return due(owner, Long.MAX_VALUE, max).thenApply(page -> Excerpt.of(page, max));
     }
 
     /**

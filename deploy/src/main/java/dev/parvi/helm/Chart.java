@@ -55,9 +55,14 @@ public final class Chart {
      *
      * @param more additional values by path
      */
-    String rendered(String size, Map<String, ?> more) { return rendered(RELEASE, size, more); }
+    String rendered(String size, Map<String, ?> more) {
+        return rendered(RELEASE, size, more);
+    }
 
-String rendered(String release, String size, Map<String, ?> more) { var command = new Helm(chart()).template().withName(release)
+    String rendered(String release, String size, Map<String, ?> more) {
+        var command = new Helm(chart())
+                .template()
+                .withName(release)
                 .withNamespace(NAMESPACE)
                 .withKubeVersion(KUBERNETES)
                 .withValuesFile(folder.resolve("sizes").resolve(size + ".yaml"));

@@ -30,8 +30,8 @@ record RootFolder(Path folder) {
     private static final String COMMAND_OPTIONS = "opt/parvi/command.options";
     private static final String SHEBANG = "dev.parvi.runtime.command.Shebang";
     private static final String SQLITE = "libsqlitejdbc.so";
-private static final String SNAPPY = "libsnappyjava.so";
-private static final String ZSTD = "libzstd-jni.so";
+    private static final String SNAPPY = "libsnappyjava.so";
+    private static final String ZSTD = "libzstd-jni.so";
     private static final Pattern LIBRARY = Pattern.compile("(/\\S+) \\(0x");
     /** The folders that a node with any user id can write to. */
     private static final List<String> WRITABLE = List.of("data", "tmp");
@@ -151,20 +151,29 @@ private static final String ZSTD = "libzstd-jni.so";
     }
 
     /** These libraries would extract their native code to /tmp, where containers may not allow executable files. LZ4 has a fallback in Java. */
-private void addNativeCode(Path jar) throws IOException {
-var name = jar.getFileName().toString();
-var architecture = System.getProperty("os.arch", "");
-var machine = architecture.replace("amd64", "x86_64");
-if (name.startsWith("sqlite-jdbc-")) extract(jar, "org/sqlite/native/Linux/" + machine + "/" + SQLITE, SQLITE);
-if (name.startsWith("snappy-java-")) extract(jar, "org/xerial/snappy/native/Linux/" + machine + "/" + SNAPPY, SNAPPY);
-if (name.startsWith("zstd-jni-")) extract(jar, "linux/" + architecture + "/lib" + name.replace(".jar", ".so"), ZSTD);
-}
+    private void addNativeCode(Path jar) throws IOException {
+        var name = jar.getFileName().toString();
+        var architecture = System.getProperty("os.arch", "");
+        var machine = architecture.replace("amd64", "x86_64");
+        if (name.startsWith("sqlite-jdbc-")) extract(jar, "org/sqlite/native/Linux/" + machine + "/" + SQLITE, SQLITE);
+        if (name.startsWith("snappy-java-"))
+            extract(jar, "org/xerial/snappy/native/Linux/" + machine + "/" + SNAPPY, SNAPPY);
+        if (name.startsWith("zstd-jni-"))
+            extract(jar, "linux/" + architecture + "/lib" + name.replace(".jar", ".so"), ZSTD);
+    }
 
-private void extract(Path jar, String entry, String name) throws IOException { try (var files = FileSystems.newFileSystem(jar)) { copy(files.getPath(entry), NATIVE + "/" + name); } }
+    private void extract(Path jar, String entry, String name) throws IOException {
+        try (var files = FileSystems.newFileSystem(jar)) {
+            copy(files.getPath(entry), NATIVE + "/" + name);
+        }
+    }
 
-/** An image without Kafka has no options for its codecs, because the user's code may bring its own. */
-private String codecOptions(String root) {
-return Files.exists(folder.resolve(NATIVE).resolve(ZSTD)) ? "\n-Dorg.xerial.snappy.lib.path=" + root + NATIVE + "\n-DZstdNativePath=" + root + NATIVE + "/" + ZSTD : ""; }
+    /** An image without Kafka has no options for its codecs, because the user's code may bring its own. */
+    private String codecOptions(String root) {
+        return Files.exists(folder.resolve(NATIVE).resolve(ZSTD))
+                ? "\n-Dorg.xerial.snappy.lib.path=" + root + NATIVE + "\n-DZstdNativePath=" + root + NATIVE + "/" + ZSTD
+                : "";
+    }
 
     private void copy(Path from, String to) throws IOException {
         Files.createDirectories(folder.resolve(to).getParent());

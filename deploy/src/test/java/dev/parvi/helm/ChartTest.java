@@ -431,10 +431,18 @@ class ChartTest {
     @Test
     void any_image_tag_results_in_a_valid_app_version() throws IOException {
         var versions = Map.of(
-                "1.2.3@sha256:abc", "1.2.3",
-                "1.2.3-rc.1", "0.0.1-1-2-3-rc-1",
-                "1.4.202701010315", "0.0.1-1-4-202701010315", "1.4.2147483647", "1.4.2147483647", "v1.2.3", "0.0.1-v1-2-3",
-                "7f3a9c_main", "0.0.1-7f3a9c-main");
+                "1.2.3@sha256:abc",
+                "1.2.3",
+                "1.2.3-rc.1",
+                "0.0.1-1-2-3-rc-1",
+                "1.4.202701010315",
+                "0.0.1-1-4-202701010315",
+                "1.4.2147483647",
+                "1.4.2147483647",
+                "v1.2.3",
+                "0.0.1-v1-2-3",
+                "7f3a9c_main",
+                "0.0.1-7f3a9c-main");
         for (var version : versions.entrySet())
             assertThat(CHART.rendered("small", Map.of("image.tag", version.getKey())))
                     .contains("pekko.cluster.app-version = \"" + version.getValue() + '"');

@@ -46,7 +46,9 @@ class InternalsTest {
             entry("FileSettings", "Typesafe Config: removes quoted text, which may be a secret"),
             entry("Guardrails", "Cassandra: a guardrail has refused a statement"),
             entry("JwtVerifier", "Nimbus: a token has expired"),
-            entry("KafkaFailures", "Kafka: explains wrong addresses, JAAS settings and codecs, and finds the partition of an unreadable record"),
+            entry(
+                    "KafkaFailures",
+                    "Kafka: explains wrong addresses, JAAS settings and codecs, and finds the partition of an unreadable record"),
             entry("Member", "Parvi: a fault that the simulation has injected"),
             entry("NeedlessLines", "Pekko: drops warnings that need no action"),
             entry("Operator", "Parvi: a fault that the simulation has injected"),

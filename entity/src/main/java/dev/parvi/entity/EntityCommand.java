@@ -240,9 +240,27 @@ public record EntityCommand(
         return copy(key, isFresh, deadline, trace, notBefore, origin, keyTime, roles);
     }
 
-    public EntityCommand withRequest(Message other) { return new EntityCommand(type, id, method, other, idempotencyKey, keyIsFresh, expectedRevision, deadline, principal, trace, notBefore, origin, keyTime, roles, causeKey, step); }
+    public EntityCommand withRequest(Message other) {
+        return new EntityCommand(
+                type,
+                id,
+                method,
+                other,
+                idempotencyKey,
+                keyIsFresh,
+                expectedRevision,
+                deadline,
+                principal,
+                trace,
+                notBefore,
+                origin,
+                keyTime,
+                roles,
+                causeKey,
+                step);
+    }
 
-public EntityCommand withDeadline(Instant time) {
+    public EntityCommand withDeadline(Instant time) {
         return copy(idempotencyKey, keyIsFresh, time, trace, notBefore, origin, keyTime, roles);
     }
 

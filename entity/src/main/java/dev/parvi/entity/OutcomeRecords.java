@@ -1,6 +1,5 @@
 package dev.parvi.entity;
 
-import dev.parvi.transcoding.HttpRules;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -8,6 +7,7 @@ import com.google.protobuf.StringValue;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.StoredRejection;
+import dev.parvi.transcoding.HttpRules;
 import java.time.Instant;
 
 /**
@@ -135,14 +135,20 @@ public final class OutcomeRecords {
     private static boolean isSameRequest(OutcomeRecord known, EntityCommand command) {
         var digest = known.getRequestDigest();
         return known.getMethod().equals(command.method().name())
-                && (digest.isEmpty() || digest.equals(digest(command.request())) || digest.equals(digest(withoutId(command)))); }
+                && (digest.isEmpty()
+                        || digest.equals(digest(command.request()))
+                        || digest.equals(digest(withoutId(command))));
+    }
 
-/** Earlier releases did not put the id of the entity into the requests of Kafka and of an application's own client. */
-private static Message withoutId(EntityCommand command) {
-var request = command.request();
-var rpc = command.type().service().findMethodByName(command.method().name());
-var field = rpc == null ? null : HttpRules.idField(rpc, command.type().idVariable());
-return field != null && request.getField(field).equals(command.id()) ? request.toBuilder().clearField(field).buildPartial() : request; }
+    /** Earlier releases did not put the id of the entity into the requests of Kafka and of an application's own client. */
+    private static Message withoutId(EntityCommand command) {
+        var request = command.request();
+        var rpc = command.type().service().findMethodByName(command.method().name());
+        var field = rpc == null ? null : HttpRules.idField(rpc, command.type().idVariable());
+        return field != null && request.getField(field).equals(command.id())
+                ? request.toBuilder().clearField(field).buildPartial()
+                : request;
+    }
 
     /** Parses a reply. The reply to {@code Run} is empty, even if the result of the process has required fields. */
     public static Message replyOf(EntityType<?, ?> type, EntityType.Method method, ByteString bytes)

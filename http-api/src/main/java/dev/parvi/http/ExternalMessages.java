@@ -1,11 +1,9 @@
 package dev.parvi.http;
 
-import dev.parvi.entity.EntityCommand;
-import java.util.function.Function;
-import com.google.protobuf.MessageOrBuilder;
-import dev.parvi.http.routes.MethodRoute;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
+import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.http.calls.RequestMessages;
 import dev.parvi.http.exchange.BodyFormat;
@@ -15,12 +13,14 @@ import dev.parvi.http.exchange.Refusal;
 import dev.parvi.http.exchange.RequestPath;
 import dev.parvi.http.json.Codecs;
 import dev.parvi.http.json.MessageShape;
+import dev.parvi.http.routes.MethodRoute;
 import dev.parvi.http.streams.PublicView;
 import dev.parvi.http.validation.Rules;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Reads requests and writes events for systems that do not use HTTP, such as Kafka. The formats, limits, validation rules and private fields
@@ -50,17 +50,30 @@ public final class ExternalMessages {
      *
      * @throws IllegalArgumentException with the reason for the sender
      */
-    public Message request(EntityType<?, ?> type, EntityType.Method method, byte[] bytes, Format format, Function<MessageOrBuilder, String> idOf) {
+    public Message request(
+            EntityType<?, ?> type,
+            EntityType.Method method,
+            byte[] bytes,
+            Format format,
+            Function<MessageOrBuilder, String> idOf) {
         var request = method.request();
         try {
-            return requests.ofBytes(bytes, format.body, shape(request), request, MethodRoute.idField(type, method), read -> RequestPath.requireId(idOf.apply(read), limits));
+            return requests.ofBytes(
+                    bytes,
+                    format.body,
+                    shape(request),
+                    request,
+                    MethodRoute.idField(type, method),
+                    read -> RequestPath.requireId(idOf.apply(read), limits));
         } catch (Refusal refusal) {
             throw new IllegalArgumentException(refusal.problem().detail(), refusal);
         }
     }
 
     /** Returns the request as the HTTP server would pass it on, or throws its {@link Refusal}. */
-Message requireValid(EntityCommand command) { var request = command.request(); var expected = command.method().request();
+    Message requireValid(EntityCommand command) {
+        var request = command.request();
+        var expected = command.method().request();
         if (request.getClass() != expected.getClass())
             throw Refusal.of(
                     ProblemKind.INVALID_BODY,
@@ -70,9 +83,14 @@ Message requireValid(EntityCommand command) { var request = command.request(); v
                     ProblemKind.BODY_TOO_LARGE,
                     "the request has " + request.getSerializedSize() + " bytes, and parvi.http.body-bytes-max allows "
                             + limits.bodyBytesMax());
-        return requests.ofBytes(request.toByteArray(), BodyFormat.PROTOBUF, shape(expected), expected, MethodRoute.idField(command.type(), command.method()), read -> command.id()); }
-
-    
+        return requests.ofBytes(
+                request.toByteArray(),
+                BodyFormat.PROTOBUF,
+                shape(expected),
+                expected,
+                MethodRoute.idField(command.type(), command.method()),
+                read -> command.id());
+    }
 
     /**
      * Returns the public part of an event, or an empty result if the whole event is private.

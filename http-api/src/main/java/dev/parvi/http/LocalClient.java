@@ -99,7 +99,9 @@ public final class LocalClient implements EntityClient, AutoCloseable {
                     Rejection.Code.UNIMPLEMENTED,
                     "this node has no entity type " + command.type() + " with the method "
                             + command.method().name()));
-        EntityCommand valid; try { valid = requireValid(command);
+        EntityCommand valid;
+        try {
+            valid = requireValid(command);
         } catch (Refusal refusal) {
             metrics.onAnswered(refusal.problem().kind().code(), System.nanoTime() - startedNanos);
             return CompletableFuture.completedFuture(rejection(refusal.problem()));

@@ -30,7 +30,8 @@ final class PageRequests {
     }
 
     /** Responds to a path that is not an entity path. Throws a {@link Refusal} if it has no page. */
-    HttpResponse show(HttpRequest request, String pathPrefix) { var page = isRoot(request) ? null : Pages.under(pathPrefix, page(request));
+    HttpResponse show(HttpRequest request, String pathPrefix) {
+        var page = isRoot(request) ? null : Pages.under(pathPrefix, page(request));
         Allow.requireRead(request, "a page");
         if (page == null) return Answers.start();
         var isKnown = RequestHead.matches(RequestHead.of(request, settings).ifNoneMatch(), page.etag());

@@ -1,7 +1,5 @@
 package dev.parvi.http;
 
-import org.apache.pekko.http.javadsl.model.Uri;
-
 import dev.parvi.http.exchange.Allow;
 import dev.parvi.http.exchange.HttpProblem;
 import dev.parvi.http.exchange.HttpSettings;
@@ -16,6 +14,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.event.LoggingAdapter;
 import org.apache.pekko.http.ParsingErrorHandler;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.scaladsl.model.ErrorInfo;
 import org.apache.pekko.http.scaladsl.model.StatusCode;
 import org.apache.pekko.http.scaladsl.model.headers.Host;
@@ -64,8 +63,8 @@ final class PekkoServer {
         NEVER_TWICE.forEach(name -> cached.put(name, 0));
         return (ParserSettings) pekko.withHeaderValueCacheLimits(cached)
                 // RequestPath refuses most of the further characters.
-.withUriParsingMode(Uri.RELAXED)
-.withMaxUriLength(limits.uriBytesMax())
+                .withUriParsingMode(Uri.RELAXED)
+                .withMaxUriLength(limits.uriBytesMax())
                 // Node.js sends a body as one chunk.
                 .withMaxChunkSize(Math.max(pekko.maxChunkSize(), BodyReader.framedBytesMax(limits.bodyBytesMax())))
                 .withMaxHeaderValueLength(limits.headerBytesMax())

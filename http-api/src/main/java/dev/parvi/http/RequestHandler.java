@@ -1,12 +1,12 @@
 package dev.parvi.http;
 
-import dev.parvi.http.exchange.HeaderText;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.http.admission.Client;
 import dev.parvi.http.calls.Callers;
 import dev.parvi.http.calls.EntityCalls;
 import dev.parvi.http.exchange.Allow;
 import dev.parvi.http.exchange.Cors;
+import dev.parvi.http.exchange.HeaderText;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.exchange.ProblemKind;
 import dev.parvi.http.exchange.Refusal;
@@ -64,7 +64,8 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
             AdmissionFilter admissionFilter,
             Callers callers,
             EntityHistory history) {
-        this.principalHeader = settings.principalHeader();this.routes = routes;
+        this.principalHeader = settings.principalHeader();
+        this.routes = routes;
         this.pages = pages;
         this.lookups = lookups;
         this.calls = calls;
@@ -79,8 +80,8 @@ final class RequestHandler implements BiFunction<HttpRequest, Client, Future<Htt
     @Override
     public Future<HttpResponse> apply(HttpRequest request, Client client) {
         var fault = HeaderText.faultOf(request, principalHeader, client.mayHideLineEnd());
-// After a failure of this type, Pekko responds with a 400 and reads nothing more from the connection.
-if (!fault.isEmpty()) return Future$.MODULE$.failed(new EntityStreamException(new ErrorInfo(fault, "")));
+        // After a failure of this type, Pekko responds with a 400 and reads nothing more from the connection.
+        if (!fault.isEmpty()) return Future$.MODULE$.failed(new EntityStreamException(new ErrorInfo(fault, "")));
         var answer = new PendingAnswer(request, client, responses);
         return give(
                 request,

@@ -100,7 +100,7 @@ final class IndexBuilder {
             for (var index : entity.type().indexes()) {
                 if (!isChosen()) return;
                 lists.sweep(index.number(entity.type().name()));
-try {
+                try {
                     lists.grow(index.number(entity.type().name()));
                 } catch (RuntimeException failure) {
                     LOG.warn(

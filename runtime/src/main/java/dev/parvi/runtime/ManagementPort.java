@@ -57,7 +57,8 @@ final class ManagementPort {
                 .setAddress(Cluster.get(node.system()).selfMember().address().toString())
                 .setManagement(node.managementUrlForNodes())
                 .build();
-        var risks = new RiskWatch(node, self, all.http(), all.risks(), code.types(), positions, code.connectors()::risks);
+        var risks =
+                new RiskWatch(node, self, all.http(), all.risks(), code.types(), positions, code.connectors()::risks);
         new ManagementRoutes(node, readiness, liveness, risks::open).addTo(server);
         if (node.hosting().servesOperators()) {
             var snapshots = EventStoreExtension.of(node.system()).snapshots();

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * #awaitReady()} waits until entities respond. A node ends only once: by {@link #drain()}, or because the cluster removed it.
  */
 public final class Node implements AutoCloseable {
-private static final Duration EXPLAINED_EVERY = Duration.ofSeconds(30);
+    private static final Duration EXPLAINED_EVERY = Duration.ofSeconds(30);
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
     private static final Duration READY_INTERVAL = Duration.ofMillis(50);
     /** Each phase of a drain has its own time limit. This one applies if a phase exceeds it. */
@@ -103,15 +103,18 @@ private static final Duration EXPLAINED_EVERY = Duration.ofSeconds(30);
         long deadline = System.nanoTime() + timeout.toNanos();
         var verdict = readiness.check();
         var explainedAt = System.nanoTime();
-while (!isEnough.test(verdict)) {
+        while (!isEnough.test(verdict)) {
             if (verdict.equals(Readiness.WARMING_UP)) deadline = System.nanoTime() + timeout.toNanos();
             if (System.nanoTime() > deadline) {
-                
+
                 throw StartFailure.of(
                         StartFailure.Exit.JOIN,
-                        "The node was not ready within " + timeout.toSeconds() + "s: "
-                                + explain(verdict) + "."); }
-if (verdict.equals(Readiness.NO_MEMBER) && System.nanoTime() - explainedAt > EXPLAINED_EVERY.toNanos()) { explainedAt = System.nanoTime(); LOG.warn("Still waiting: {}", explain(verdict)); }
+                        "The node was not ready within " + timeout.toSeconds() + "s: " + explain(verdict) + ".");
+            }
+            if (verdict.equals(Readiness.NO_MEMBER) && System.nanoTime() - explainedAt > EXPLAINED_EVERY.toNanos()) {
+                explainedAt = System.nanoTime();
+                LOG.warn("Still waiting: {}", explain(verdict));
+            }
             try {
                 if (termination.await(READY_INTERVAL)) throw awaitTermination().orElseGet(Node::stoppedEarly);
             } catch (InterruptedException interrupted) {
@@ -122,9 +125,11 @@ if (verdict.equals(Readiness.NO_MEMBER) && System.nanoTime() - explainedAt > EXP
         }
     }
 
-private String explain(Readiness.Verdict verdict) {
-var progress = NodeSetup.of(components.system()).founder().progress();
-return progress.obstacle().orElse(verdict.reason() + (verdict.equals(Readiness.NO_MEMBER) ? "; " + progress.search() : "")); }
+    private String explain(Readiness.Verdict verdict) {
+        var progress = NodeSetup.of(components.system()).founder().progress();
+        return progress.obstacle()
+                .orElse(verdict.reason() + (verdict.equals(Readiness.NO_MEMBER) ? "; " + progress.search() : ""));
+    }
 
     private static StartFailure stoppedEarly() {
         return StartFailure.of(StartFailure.Exit.FAULT, "The node was stopped before it was ready.");

@@ -129,7 +129,9 @@ final class NodeTasks {
         var connectors = code.connectors();
         connectors.start(
                 client,
-                StoreOwnership.name(node.settings(), directory), node.store(), generation.role().join());
+                StoreOwnership.name(node.settings(), directory),
+                node.store(),
+                generation.role().join());
         Function<Boolean, CompletableFuture<Void>> stopConsumers =
                 code.consumers().isEmpty() && purged.isEmpty()
                         ? isGraceful -> CompletableFuture.completedFuture(null)

@@ -1,8 +1,8 @@
 package dev.parvi.runtime;
 
-import dev.parvi.entity.text.Passwords;
 import dev.parvi.core.ownership.Roster;
 import dev.parvi.core.store.StoreAdapter;
+import dev.parvi.entity.text.Passwords;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.StoredRole;
@@ -32,18 +32,26 @@ final class RoleCheck {
      */
     static StoredRole await(EventStore store, AllSettings all, Runnable onWaiting) {
         try {
-            var role = UnusableStore.retryFor(() -> await(store, all.node().formation().giveUpAfter(), onWaiting), all.persistence().giveUpAfter());
-if (!all.node().restoredStore().isEmpty()) requireRestored(role, all);
-return role;
-} catch (UnusableStore failure) { throw refusal(NodeSettings.sentence(failure.getMessage())); } }
+            var role = UnusableStore.retryFor(
+                    () -> await(store, all.node().formation().giveUpAfter(), onWaiting),
+                    all.persistence().giveUpAfter());
+            if (!all.node().restoredStore().isEmpty()) requireRestored(role, all);
+            return role;
+        } catch (UnusableStore failure) {
+            throw refusal(NodeSettings.sentence(failure.getMessage()));
+        }
+    }
 
-/** A restore that has failed at its start leaves an empty store, and a rollback of the settings names the old one. */
-private static void requireRestored(StoredRole known, AllSettings all) {
-var expected = Passwords.location(all.node().restoredStore());
-var used = Passwords.location(all.persistence().store());
-if (used.equals(expected) && (known.role().hasCut() || known.role().getGeneration() != 0)) return;
-throw refusal("parvi.node.restored-store is " + expected + ", but " + (used.equals(expected) ? "no restore has filled it" : "this node uses " + used)
-+ ": repeat the restore, or remove the setting. With the chart, delete the ConfigMap whose name ends in -restore."); }
+    /** A restore that has failed at its start leaves an empty store, and a rollback of the settings names the old one. */
+    private static void requireRestored(StoredRole known, AllSettings all) {
+        var expected = Passwords.location(all.node().restoredStore());
+        var used = Passwords.location(all.persistence().store());
+        if (used.equals(expected) && (known.role().hasCut() || known.role().getGeneration() != 0)) return;
+        throw refusal(
+                "parvi.node.restored-store is " + expected + ", but "
+                        + (used.equals(expected) ? "no restore has filled it" : "this node uses " + used)
+                        + ": repeat the restore, or remove the setting. With the chart, delete the ConfigMap whose name ends in -restore.");
+    }
 
     /** Only a write to the roster could show that a listed process was killed, so such a process is awaited too. */
     private static StoredRole await(EventStore store, Duration timeout, Runnable onWaiting) {

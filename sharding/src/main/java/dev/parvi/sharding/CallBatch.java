@@ -15,7 +15,7 @@ record CallBatch(List<Item> items) {
         private static final int FIXED_BYTES = 512;
 
         private static final int CHAR_BYTES_MAX = 3;
-private static final int FIELD_BYTES = 5;
+        private static final int FIELD_BYTES = 5;
 
         Item(long number, Object message) {
             this(number, message, false);
@@ -29,7 +29,13 @@ private static final int FIELD_BYTES = 5;
                         + bytes(command.id())
                         + bytes(command.idempotencyKey())
                         + bytes(command.principal())
-                        + bytes(command.trace()) + bytes(command.origin().name()) + bytes(command.causeKey()) + command.step().size() + command.roles().stream().mapToInt(role -> FIELD_BYTES + bytes(role)).sum();
+                        + bytes(command.trace())
+                        + bytes(command.origin().name())
+                        + bytes(command.causeKey())
+                        + command.step().size()
+                        + command.roles().stream()
+                                .mapToInt(role -> FIELD_BYTES + bytes(role))
+                                .sum();
             var reply = (EntityReply) message;
             int outcome = reply.outcome()
                     .fold(

@@ -1,19 +1,19 @@
 package dev.parvi.sharding;
 
-import com.google.protobuf.ByteString;
-import dev.parvi.core.timers.CommandEnvelopes;
-import dev.parvi.entity.Origin;
 import static dev.parvi.entity.LedgerCommands.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import dev.parvi.core.timers.CommandEnvelopes;
 import dev.parvi.entity.Amount;
 import dev.parvi.entity.CommandOutcome.Completed;
 import dev.parvi.entity.EntityCommand;
 import dev.parvi.entity.EntityType;
 import dev.parvi.entity.Ledger;
 import dev.parvi.entity.NotServing;
+import dev.parvi.entity.Origin;
 import dev.parvi.entity.Rejection;
 import dev.parvi.entity.Total;
 import java.io.NotSerializableException;
@@ -59,13 +59,19 @@ class RemoteCallsTest {
 
     /** Gives all shards to the first node. */
     @Test
-void the_size_of_a_batch_includes_every_part_of_a_command() {
-var text = "€".repeat(2_000);
-var plain = command("a", "Add", 1, "");
-for (var large : List.of(plain.withRoles(List.of(text)), plain.withCauseKey(text), plain.withOrigin(new Origin(text)), plain.withStep(ByteString.copyFromUtf8(text))))
-assertThat(new CallBatch.Item(1, large).bytes()).isGreaterThan(CommandEnvelopes.of(large).getSerializedSize()); }
+    void the_size_of_a_batch_includes_every_part_of_a_command() {
+        var text = "€".repeat(2_000);
+        var plain = command("a", "Add", 1, "");
+        for (var large : List.of(
+                plain.withRoles(List.of(text)),
+                plain.withCauseKey(text),
+                plain.withOrigin(new Origin(text)),
+                plain.withStep(ByteString.copyFromUtf8(text))))
+            assertThat(new CallBatch.Item(1, large).bytes())
+                    .isGreaterThan(CommandEnvelopes.of(large).getSerializedSize());
+    }
 
-private ShardedEntities join() {
+    private ShardedEntities join() {
         await().atMost(SOON).until(() -> readAll(ofOwner));
         return LedgerNodes.join(caller, owner, List.of(new Ledger()));
     }

@@ -12,9 +12,11 @@ public final class TopicMetrics {
             "parvi.kafka.records",
             "Records of an incoming topic whose offsets this node has committed: handled or dead-letter");
 
-    private static final Metric.Counter GAPS = Kamon.counter("parvi.kafka.gaps", "Places in an incoming topic where this node has found that Kafka no longer has records");
+    private static final Metric.Counter GAPS = Kamon.counter(
+            "parvi.kafka.gaps",
+            "Places in an incoming topic where this node has found that Kafka no longer has records");
 
-private TopicMetrics() {}
+    private TopicMetrics() {}
 
     /** Call it with zeros before the first record: Prometheus does not see the first increase of a new series. */
     public static void onCommitted(String topic, int handled, int deadLetters) {
@@ -23,9 +25,11 @@ private TopicMetrics() {}
     }
 
     /** Call it with zero at the start, too. */
-public static void onGaps(String topic, int count) { GAPS.withTag("topic", topic).increment(count); }
+    public static void onGaps(String topic, int count) {
+        GAPS.withTag("topic", topic).increment(count);
+    }
 
-public static void showLag(String topic, long records) {
+    public static void showLag(String topic, long records) {
         LAG.withTag("topic", topic).update(records);
     }
 

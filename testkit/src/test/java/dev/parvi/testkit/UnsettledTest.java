@@ -213,21 +213,25 @@ final class UnsettledTest extends ErrandFixture {
     }
 
     @Test
-void a_child_whose_undo_drops_a_rejection_is_not_undone() {
-release(process -> {
-if (process.id().startsWith("refund")) throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "too late");
-if (!process.id().equals("e")) return;
-for (var id : List.of("dropped", "handled", "caught")) {
-var child = process.startChild(() -> ErrandClient.of(process).run(id, note(id, 0)), booked -> refund(process, booked));
-process.sleep(ofMinutes(1));
-var line = id + " " + child.cancel();
-process.step("note", line, key -> log.add(line)); } });
-runToEnd();
+    void a_child_whose_undo_drops_a_rejection_is_not_undone() {
+        release(process -> {
+            if (process.id().startsWith("refund")) throw Rejection.of(Rejection.Code.FAILED_PRECONDITION, "too late");
+            if (!process.id().equals("e")) return;
+            for (var id : List.of("dropped", "handled", "caught")) {
+                var child = process.startChild(
+                        () -> ErrandClient.of(process).run(id, note(id, 0)), booked -> refund(process, booked));
+                process.sleep(ofMinutes(1));
+                var line = id + " " + child.cancel();
+                process.step("note", line, key -> log.add(line));
+            }
+        });
+        runToEnd();
 
-assertThat(log).containsExactly("dropped false", "handled true", "caught true");
-assertThat(unsettledKeys()).containsExactly("errand/dropped"); }
+        assertThat(log).containsExactly("dropped false", "handled true", "caught true");
+        assertThat(unsettledKeys()).containsExactly("errand/dropped");
+    }
 
-@Test
+    @Test
     void a_cancellation_neither_interrupts_nor_repeats_the_undo_of_a_child() {
         release(process -> {
             if (!process.id().equals("e")) return;
@@ -320,14 +324,20 @@ assertThat(unsettledKeys()).containsExactly("errand/dropped"); }
     }
 
     private static void refund(ProcessContext process, Note booked) {
-var id = "refund-" + booked.getText();
-if (booked.getText().equals("caught")) {
-try { ErrandClient.blocking(process).run(id, booked); } catch (Rejection tooLate) { process.step("complain", key -> {}); }
-} else {
-var refund = ErrandClient.of(process).run(id, booked);
-var unused = booked.getText().equals("handled") ? refund.exceptionally(tooLate -> booked) : refund; } }
+        var id = "refund-" + booked.getText();
+        if (booked.getText().equals("caught")) {
+            try {
+                ErrandClient.blocking(process).run(id, booked);
+            } catch (Rejection tooLate) {
+                process.step("complain", key -> {});
+            }
+        } else {
+            var refund = ErrandClient.of(process).run(id, booked);
+            var unused = booked.getText().equals("handled") ? refund.exceptionally(tooLate -> booked) : refund;
+        }
+    }
 
-private void runToEnd() {
+    private void runToEnd() {
         start("e");
         entities.advance(ofDays(2));
     }

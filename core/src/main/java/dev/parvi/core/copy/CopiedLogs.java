@@ -27,7 +27,10 @@ public final class CopiedLogs {
         do {
             var at = cursor;
             var page = StoreRetries.get(() -> store.entities(prefix, at, PAGE));
-            if (page.entities().stream().anyMatch(extent -> isCopied(extent.entity(), prefix) && DataKind.of(extent.entity()) != DataKind.TOPICS)) return true;
+            if (page.entities().stream()
+                    .anyMatch(extent ->
+                            isCopied(extent.entity(), prefix) && DataKind.of(extent.entity()) != DataKind.TOPICS))
+                return true;
             cursor = page.next();
         } while (!cursor.isEmpty());
         return false;

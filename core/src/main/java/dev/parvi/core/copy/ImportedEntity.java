@@ -60,7 +60,7 @@ public final class ImportedEntity {
      */
     ImportedEntity(EventStore target, String entity, boolean isSame, Runnable beforeAppend) {
         // Only the last entry about a topic counts, and any store may have its own.
-this.isSame = isSame || DataKind.of(entity) == DataKind.TOPICS;
+        this.isSame = isSame || DataKind.of(entity) == DataKind.TOPICS;
         this.beforeAppend = beforeAppend;
         this.target = target;
         this.entity = entity;

@@ -1,12 +1,11 @@
 package dev.parvi.core.process;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import dev.parvi.entity.StepFailed;
 import dev.parvi.entity.util.Failures;
 import dev.parvi.protobuf.ProcessCall;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +23,9 @@ final class ChildTask<T> implements StartedTasks.Work<T> {
     private boolean isUndone;
 
     /**
- * @param end waits for the child, completes its future, and returns its outcome
- * @param undo returns whether it has left no effect
- */
+     * @param end waits for the child, completes its future, and returns its outcome
+     * @param undo returns whether it has left no effect
+     */
     ChildTask(
             TurnRunner.Scope scope,
             int place,
@@ -62,8 +61,8 @@ final class ChildTask<T> implements StartedTasks.Work<T> {
             var before = journal.madeCalls();
             try {
                 var isComplete = new AtomicBoolean();
-journal.undoChild(() -> isComplete.set(code.test(result.join())));
-return isComplete.get();
+                journal.undoChild(() -> isComplete.set(code.test(result.join())));
+                return isComplete.get();
             } finally {
                 hasUndoBegun = journal.madeCalls() > before;
             }

@@ -27,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -45,8 +43,8 @@ final class ProcessCommands {
     private final CallJournal journal;
     private final boolean isJournaled;
 
-/** The outcomes of the commands of the undo that is running. */
-private @Nullable List<CommandFuture<?>> ofUndo;
+    /** The outcomes of the commands of the undo that is running. */
+    private @Nullable List<CommandFuture<?>> ofUndo;
 
     private final Map<String, Integer> counts = new HashMap<>();
     private final Map<List<Object>, Asked> children = new HashMap<>();
@@ -113,8 +111,8 @@ private @Nullable List<CommandFuture<?>> ofUndo;
                 ? named(command, partName() + scope.keys().useOf(command.entity()), counts, "")
                 : named(command, visit.fanOut, visit.counts, command.entity().equals(visit.entity) ? "" : visit.entity);
         var answer = new CommandFuture<CommandOutcome>(this::requireDone);
-if (ofUndo != null && visit == null) ofUndo.add(answer);
-var asked = new Asked(named, awaitsEnd, visit, answer);
+        if (ofUndo != null && visit == null) ofUndo.add(answer);
+        var asked = new Asked(named, awaitsEnd, visit, answer);
         if (group != null) group.add(asked);
         else send(List.of(asked));
         return asked.answer;
@@ -138,7 +136,12 @@ var asked = new Asked(named, awaitsEnd, visit, answer);
         asked.isTask = true;
         asked.hasUndo = undo != null;
         record(round);
-        var child = new ChildTask<>(scope, asked.call.getPlace(), () -> awaitTask(asked, result), result, undo == null ? null : value -> isCompleteAfter(() -> undo.accept(value)));
+        var child = new ChildTask<>(
+                scope,
+                asked.call.getPlace(),
+                () -> awaitTask(asked, result),
+                result,
+                undo == null ? null : value -> isCompleteAfter(() -> undo.accept(value)));
         if (undo != null) scope.run().undoOnFailure(child::undo);
         if (Calls.isOpen(asked.call)) {
             if (!journal.mayResume()) throw journal.endPart();
@@ -150,14 +153,19 @@ var asked = new Asked(named, awaitsEnd, visit, answer);
     }
 
     /** Runs the undo of a child. Returns false if it has ignored a rejection, so that the child's effect may stand. */
-private boolean isCompleteAfter(Runnable undo) {
-var outer = ofUndo;
-var answers = new ArrayList<CommandFuture<?>>();
-ofUndo = answers;
-try { undo.run(); } finally { ofUndo = outer; }
-return answers.stream().noneMatch(CommandFuture::isDroppedFailure); }
+    private boolean isCompleteAfter(Runnable undo) {
+        var outer = ofUndo;
+        var answers = new ArrayList<CommandFuture<?>>();
+        ofUndo = answers;
+        try {
+            undo.run();
+        } finally {
+            ofUndo = outer;
+        }
+        return answers.stream().noneMatch(CommandFuture::isDroppedFailure);
+    }
 
-private ProcessCall awaitTask(Asked asked, CompletableFuture<?> result) {
+    private ProcessCall awaitTask(Asked asked, CompletableFuture<?> result) {
         awaitChildren(List.of(asked));
         if (!isAnswered(asked)) throw journal.endPart();
         asked.answer.complete(outcomeOf(asked));
@@ -460,7 +468,9 @@ private ProcessCall awaitTask(Asked asked, CompletableFuture<?> result) {
 
     /** The calls of a group are sent when its code has returned, so code that waits for one would never return. A visit may wait for its own. */
     private void requireDone(CompletableFuture<?> awaited) {
-guard.enter();
-if (visit != null) sendGroup();
-if (!awaited.isDone()) throw guard.misuse("the code of all(...) or startChild must not wait; use clients that return futures"); }
+        guard.enter();
+        if (visit != null) sendGroup();
+        if (!awaited.isDone())
+            throw guard.misuse("the code of all(...) or startChild must not wait; use clients that return futures");
+    }
 }

@@ -21,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public record StoredMessage<M extends Message>(String entity, long revision, M message) {
     @SuppressWarnings("unchecked")
-    public static <M extends Message> CompletableFuture<StoredMessage<M>> read(EventStore store, String entity, M empty) {
+    public static <M extends Message> CompletableFuture<StoredMessage<M>> read(
+            EventStore store, String entity, M empty) {
         return store.head(entity).thenCompose(head -> {
             if (head == 0) return CompletableFuture.completedFuture(new StoredMessage<>(entity, 0, empty));
             var last = new ArrayList<StoredEvent>(1);

@@ -63,7 +63,9 @@ final class TimerScan {
             var after = last;
             var page = UnusableStore.retryFor(
                     () -> StoreReads.get(store.timers().peek(owner, after, PAGE)), EventScan.TIMEOUT);
-            page.timers().forEach(this::check); progress.add(page.timers().size()); last = page.end();
+            page.timers().forEach(this::check);
+            progress.add(page.timers().size());
+            last = page.end();
         } while (last != null);
     }
 

@@ -36,11 +36,13 @@ public interface Schedule {
     CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max);
 
     /**
- * Like {@link #page}, but never writes, and reads a bounded number of rows. It may omit overdue timers instead of searching among those that were removed.
- *
- * @param after {@link Excerpt#end} of the previous call
- */
-default CompletableFuture<Excerpt> peek(String owner, @Nullable Timer after, int max) { return page(owner, after, max).thenApply(page -> Excerpt.of(page, max)); }
+     * Like {@link #page}, but never writes, and reads a bounded number of rows. It may omit overdue timers instead of searching among those that were removed.
+     *
+     * @param after {@link Excerpt#end} of the previous call
+     */
+    default CompletableFuture<Excerpt> peek(String owner, @Nullable Timer after, int max) {
+        return page(owner, after, max).thenApply(page -> Excerpt.of(page, max));
+    }
 
     /** Removes timers whose commands have an outcome, except those that were set again by a later revision. */
     CompletableFuture<Void> remove(String owner, List<Timer> done);
@@ -91,16 +93,18 @@ default CompletableFuture<Excerpt> peek(String owner, @Nullable Timer after, int
     }
 
     /**
- * Some timers in a row. More may follow even if there are none here.
- *
- * @param end the place up to which the timers were read, or null if no more follow
- */
-record Excerpt(List<Timer> timers, @Nullable Timer end) {
-/** Takes a page that is full unless it is the last. */
-public static Excerpt of(List<Timer> page, int max) { return new Excerpt(page, page.size() < max ? null : page.get(max - 1)); }
-}
+     * Some timers in a row. More may follow even if there are none here.
+     *
+     * @param end the place up to which the timers were read, or null if no more follow
+     */
+    record Excerpt(List<Timer> timers, @Nullable Timer end) {
+        /** Takes a page that is full unless it is the last. */
+        public static Excerpt of(List<Timer> page, int max) {
+            return new Excerpt(page, page.size() < max ? null : page.get(max - 1));
+        }
+    }
 
-/** A new time for a timer. */
+    /** A new time for a timer. */
     record Postponement(Timer timer, long untilMillis) {}
 
     /** A stored timer. */

@@ -60,7 +60,8 @@ public record AdmissionSettings(
                 http.getDouble("rates.source-max"),
                 http.getDouble("rates.principal-max"),
                 http.getInt("rates.entries-max"),
-                Proxies.of(http.getStringList("proxies"), http.getString("proxies-header")).withPathPrefix(http.getString("path-prefix")));
+                Proxies.of(http.getStringList("proxies"), http.getString("proxies-header"))
+                        .withPathPrefix(http.getString("path-prefix")));
     }
 
     private static void require(boolean fulfilled, String key, String rule, Object value) {

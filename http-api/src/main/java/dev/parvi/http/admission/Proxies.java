@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * @param pathPrefix what all proxies remove from the start of each path, or empty
  */
 public record Proxies(List<Network> networks, String header, String pathPrefix) {
-private static final Pattern PREFIX = Pattern.compile("((?:/(?!\\.{1,2}(?:/|$))[\\w.~%:@+=-]++){0,32})/?");
+    private static final Pattern PREFIX = Pattern.compile("((?:/(?!\\.{1,2}(?:/|$))[\\w.~%:@+=-]++){0,32})/?");
     private static final String FORWARDED = "forwarded";
     private static final Pattern FOR = Pattern.compile("(?i)(?:^|;)\\s*for=\"?([^;\"]*)\"?");
     private static final Pattern IPV4 = Pattern.compile("((25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)(\\.(?!$)|$)){4}");
@@ -27,26 +27,30 @@ private static final Pattern PREFIX = Pattern.compile("((?:/(?!\\.{1,2}(?:/|$))[
         if (!name.equals(FORWARDED) && !name.equals("x-forwarded-for"))
             throw new IllegalArgumentException(
                     "parvi.http.proxies-header must be X-Forwarded-For or Forwarded, not " + header);
-        return new Proxies(networks.stream().map(Network::of).toList(), name, ""); }
+        return new Proxies(networks.stream().map(Network::of).toList(), name, "");
+    }
 
-/** Throws an {@link IllegalArgumentException} if the prefix is invalid. */
-public Proxies withPathPrefix(String prefix) {
-var valid = PREFIX.matcher(prefix);
-if (!valid.matches()) throw new IllegalArgumentException("parvi.http.path-prefix must be a path such as /shop, not " + prefix);
-return new Proxies(networks, header, valid.group(1)); }
+    /** Throws an {@link IllegalArgumentException} if the prefix is invalid. */
+    public Proxies withPathPrefix(String prefix) {
+        var valid = PREFIX.matcher(prefix);
+        if (!valid.matches())
+            throw new IllegalArgumentException("parvi.http.path-prefix must be a path such as /shop, not " + prefix);
+        return new Proxies(networks, header, valid.group(1));
+    }
 
-/**
- * Returns what must precede a path of this node in a response. A sender that is not trusted cannot choose it, and gets a relative reference.
- *
- * @param forwarded the value of X-Forwarded-Prefix, or empty
- * @param path the path of the request as it has arrived
- */
-public String prefixOf(InetAddress connected, String forwarded, String path) {
-if (!pathPrefix.isEmpty() || forwarded.isEmpty()) return pathPrefix;
-var valid = PREFIX.matcher(forwarded);
-if (isProxy(connected) && valid.matches()) return valid.group(1);
-var depth = (int) path.chars().filter(each -> each == '/').count();
-return depth <= 1 ? "." : ".." + "/..".repeat(depth - 2); }
+    /**
+     * Returns what must precede a path of this node in a response. A sender that is not trusted cannot choose it, and gets a relative reference.
+     *
+     * @param forwarded the value of X-Forwarded-Prefix, or empty
+     * @param path the path of the request as it has arrived
+     */
+    public String prefixOf(InetAddress connected, String forwarded, String path) {
+        if (!pathPrefix.isEmpty() || forwarded.isEmpty()) return pathPrefix;
+        var valid = PREFIX.matcher(forwarded);
+        if (isProxy(connected) && valid.matches()) return valid.group(1);
+        var depth = (int) path.chars().filter(each -> each == '/').count();
+        return depth <= 1 ? "." : ".." + "/..".repeat(depth - 2);
+    }
 
     public boolean isEmpty() {
         return networks.isEmpty();

@@ -236,7 +236,9 @@ public final class EntityCalls {
         private HttpResponse stillRunning(CommandOutcome.Completed started) {
             pending.setCountedAs(ProblemKind.STILL_RUNNING.code());
             return Answers.stillRunning(
-                    started, key, pending.pathPrefix() + RequestPath.ofEntity(target.route().type(), target.id()));
+                    started,
+                    key,
+                    pending.pathPrefix() + RequestPath.ofEntity(target.route().type(), target.id()));
         }
 
         private void chooseFormat(BodyFormat sent) {
@@ -293,7 +295,10 @@ public final class EntityCalls {
                     rejection -> rejected(rejection, request),
                     notServing -> Answers.notServing(notServing, key),
                     unknown -> Answers.unknown(
-                            unknown, key, RequestPath.ofOutcome(pending.pathPrefix(), target.route().type(), target.id(), key)));
+                            unknown,
+                            key,
+                            RequestPath.ofOutcome(
+                                    pending.pathPrefix(), target.route().type(), target.id(), key)));
             return lenient == null ? response : lenient.marked(response);
         }
 

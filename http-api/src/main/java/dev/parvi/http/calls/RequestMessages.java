@@ -1,6 +1,5 @@
 package dev.parvi.http.calls;
 
-import java.util.function.Function;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -24,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,8 @@ public final class RequestMessages {
     public Message ofParameters(HttpRequest request, Target target) {
         var message = target.route().method().request().newBuilderForType();
         readParameters(request, target, message);
-        readPath(target, message); return complete(target, message, ProblemKind.INVALID_PARAMETER);
+        readPath(target, message);
+        return complete(target, message, ProblemKind.INVALID_PARAMETER);
     }
 
     /**
@@ -99,7 +100,8 @@ public final class RequestMessages {
             else readBinaryField(body, field, message);
         }
         if (chosen != null && chosen.binding().hasParameters()) readParameters(request, target, message);
-        readPath(target, message); return complete(target, message, ProblemKind.INVALID_BODY);
+        readPath(target, message);
+        return complete(target, message, ProblemKind.INVALID_BODY);
     }
 
     /** Reads a request that is one whole message, as in gRPC and Connect. */
@@ -110,24 +112,33 @@ public final class RequestMessages {
         return complete(target, message, ProblemKind.INVALID_BODY);
     }
 
-    
-    
-
-private static void readId(@Nullable FieldDescriptor field, String id, Message.Builder message) {
-if (field == null) return;
-var sent = valueAt(field.getName(), message);
-if (sent != null && !sent.equals(id)) throw Refusal.ofField(ProblemKind.INVALID_BODY, field.getName(), "is not " + Text.shortened(id) + ", the id of the entity");
-message.setField(field, id); }
+    private static void readId(@Nullable FieldDescriptor field, String id, Message.Builder message) {
+        if (field == null) return;
+        var sent = valueAt(field.getName(), message);
+        if (sent != null && !sent.equals(id))
+            throw Refusal.ofField(
+                    ProblemKind.INVALID_BODY,
+                    field.getName(),
+                    "is not " + Text.shortened(id) + ", the id of the entity");
+        message.setField(field, id);
+    }
 
     /**
- * Reads a request that did not come over HTTP.
- *
- * @param idOf returns the id of the entity, which may be in any field of the request
- */
-public Message ofBytes(byte[] bytes, BodyFormat format, MessageShape shape, Message prototype, @Nullable FieldDescriptor idField, Function<MessageOrBuilder, String> idOf) {
+     * Reads a request that did not come over HTTP.
+     *
+     * @param idOf returns the id of the entity, which may be in any field of the request
+     */
+    public Message ofBytes(
+            byte[] bytes,
+            BodyFormat format,
+            MessageShape shape,
+            Message prototype,
+            @Nullable FieldDescriptor idField,
+            Function<MessageOrBuilder, String> idOf) {
         var message = prototype.newBuilderForType();
         if (format != BodyFormat.JSON) readBinary(bytes, message);
-        else reading(ProblemKind.INVALID_BODY, () -> codecs.readJson(bytes, shape, message)); return complete(idField, idOf.apply(message), message, ProblemKind.INVALID_BODY);
+        else reading(ProblemKind.INVALID_BODY, () -> codecs.readJson(bytes, shape, message));
+        return complete(idField, idOf.apply(message), message, ProblemKind.INVALID_BODY);
     }
 
     private void readParameters(HttpRequest request, Target target, Message.Builder message) {
@@ -218,12 +229,17 @@ public Message ofBytes(byte[] bytes, BodyFormat format, MessageShape shape, Mess
         }
     }
 
-    private Message complete(Target target, Message.Builder message, ProblemKind kind) { return complete(target.route().idField(), target.id(), message, kind); }
+    private Message complete(Target target, Message.Builder message, ProblemKind kind) {
+        return complete(target.route().idField(), target.id(), message, kind);
+    }
 
-/** The last step of every request, whichever way it has come. */
-private Message complete(@Nullable FieldDescriptor idField, String id, Message.Builder message, ProblemKind kind) { readId(idField, id, message); return validate(message, kind); }
+    /** The last step of every request, whichever way it has come. */
+    private Message complete(@Nullable FieldDescriptor idField, String id, Message.Builder message, ProblemKind kind) {
+        readId(idField, id, message);
+        return validate(message, kind);
+    }
 
-private Message validate(Message.Builder message, ProblemKind kind) {
+    private Message validate(Message.Builder message, ProblemKind kind) {
         if (!message.isInitialized())
             throw Refusal.ofField(kind, message.findInitializationErrors().get(0), "is required");
         var complete = message.build();

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.pekko.http.scaladsl.model.HttpHeader;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
-import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
 import scala.collection.immutable.Seq;
 
 /**
@@ -41,11 +40,11 @@ public record RequestHead(
     private static final long NANOS = 1_000_000_000L;
     private static final int REVISION_DIGITS_MAX = 18;
     private static final Pattern MIN_REVISION = Pattern.compile("(?:W/(?=\"))?(\"?)(\\d{1,18})\\1");
-    
-/** What Apache, Caddy and Jetty add to the tag of a response that they compress. */
-private static final Pattern COMPRESSED_TAG = Pattern.compile("(?:--?(?:gzip|br|zstd|deflate)|;gzip){1,2}(?=\")");
 
-private static final Pattern ASYNC = Pattern.compile("(?i)(^|,)\\s*respond-async\\s*($|[,;])");
+    /** What Apache, Caddy and Jetty add to the tag of a response that they compress. */
+    private static final Pattern COMPRESSED_TAG = Pattern.compile("(?:--?(?:gzip|br|zstd|deflate)|;gzip){1,2}(?=\")");
+
+    private static final Pattern ASYNC = Pattern.compile("(?i)(^|,)\\s*respond-async\\s*($|[,;])");
     private static final Pattern WAIT = Pattern.compile("(?i)(?:^|,)\\s*wait\\s*=\\s*\"?(\\d{1,9})");
     public static final int PRINCIPAL_LENGTH_MAX = 256;
 
@@ -60,8 +59,6 @@ private static final Pattern ASYNC = Pattern.compile("(?i)(^|,)\\s*respond-async
         if (reader.ifMatch.matches("\\d+")) reader.ifMatch = '"' + reader.ifMatch + '"';
         return reader.toHead(deadline);
     }
-
-    
 
     /** Returns the request target as it was sent. Pekko resolves dot segments in the parsed path. */
     public static String rawTarget(HttpRequest request) {
@@ -239,7 +236,7 @@ private static final Pattern ASYNC = Pattern.compile("(?i)(^|,)\\s*respond-async
     private static final class Reader {
         private final HttpSettings settings;
         private String key = "";
-private String otherKey = "";
+        private String otherKey = "";
         private String ifMatch = "";
         private String minRevision = "";
         private String ifNoneMatch = "";
@@ -261,7 +258,7 @@ private String otherKey = "";
             switch (header.lowercaseName()) {
                 case "idempotency-key" -> key = single(header, key);
                 case "x-idempotency-key" -> otherKey = joined(otherKey, header.value());
-case "if-match" -> ifMatch = originalTags(single(header, ifMatch));
+                case "if-match" -> ifMatch = originalTags(single(header, ifMatch));
                 case "min-revision" -> minRevision = originalTags(single(header, minRevision));
                 case "if-none-match" -> ifNoneMatch = joined(ifNoneMatch, originalTags(header.value()));
                 case "request-timeout" -> requestTimeout = single(header, requestTimeout);
@@ -280,15 +277,17 @@ case "if-match" -> ifMatch = originalTags(single(header, ifMatch));
             return header.value();
         }
 
-        private static String originalTags(String tags) { return COMPRESSED_TAG.matcher(tags).replaceAll(""); }
+        private static String originalTags(String tags) {
+            return COMPRESSED_TAG.matcher(tags).replaceAll("");
+        }
 
-private static String joined(String before, String value) {
+        private static String joined(String before, String value) {
             return before.isEmpty() ? value : before + "," + value;
         }
 
         RequestHead toHead(Optional<Duration> deadline) {
             if (key.isEmpty()) key = otherKey;
-requireValid("Idempotency-Key", key, settings.limits().keyLengthMax());
+            requireValid("Idempotency-Key", key, settings.limits().keyLengthMax());
             requireValid(settings.principalHeader(), principal, PRINCIPAL_LENGTH_MAX);
             return new RequestHead(
                     key,

@@ -56,12 +56,16 @@ public final class RequestPath {
     }
 
     /** Refuses dot segments, and characters that a URL must escape. Proxies that remove a prefix pass brackets and bars on decoded. */
-public static void requirePlain(String rawTarget) {
-for (var i = 0; i < rawTarget.length(); i++) if ("\"<>\\^`{}".indexOf(rawTarget.charAt(i)) >= 0)
-throw Refusal.of(ProblemKind.MALFORMED_REQUEST, "Illegal request-target: the character " + rawTarget.charAt(i) + " must be escaped");
-requireNoDotSegments(rawTarget); }
+    public static void requirePlain(String rawTarget) {
+        for (var i = 0; i < rawTarget.length(); i++)
+            if ("\"<>\\^`{}".indexOf(rawTarget.charAt(i)) >= 0)
+                throw Refusal.of(
+                        ProblemKind.MALFORMED_REQUEST,
+                        "Illegal request-target: the character " + rawTarget.charAt(i) + " must be escaped");
+        requireNoDotSegments(rawTarget);
+    }
 
-/** Refuses the segments {@code .} and {@code ..}, escaped or not, because clients that send them expect them to be resolved. */
+    /** Refuses the segments {@code .} and {@code ..}, escaped or not, because clients that send them expect them to be resolved. */
     public static void requireNoDotSegments(String rawTarget) {
         var end = rawTarget.indexOf('?');
         if (end < 0) end = rawTarget.length();

@@ -1,11 +1,9 @@
 package dev.parvi.http.openapi;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.nio.charset.StandardCharsets;
 import dev.parvi.entity.EntityType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +11,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The static pages of a node: {@code /openapi.json} and the explorer at {@code /docs} with its resources. A page is created at the first
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  */
 public final class Pages {
     private static final Pattern SERVER = Pattern.compile("(\"servers\"\\W+url\"\\s*:\\s*\")/");
-private static final String HTML = "text/html; charset=UTF-8";
+    private static final String HTML = "text/html; charset=UTF-8";
     private static final String SCRIPT = "text/javascript; charset=UTF-8";
     private static final String STYLE = "text/css; charset=UTF-8";
     private static final String EXPLORER = "/META-INF/resources/webjars/swagger-ui/";
@@ -49,12 +49,14 @@ private static final String HTML = "text/html; charset=UTF-8";
     }
 
     /** Returns a page for clients that reach the node under a prefix. Only the document has a path that is not relative. */
-public static Page under(String prefix, Page page) {
-if (prefix.isEmpty() || !page.mediaType().equals("application/json")) return page;
-var text = SERVER.matcher(new String(page.bytes(), StandardCharsets.UTF_8)).replaceFirst("$1" + Matcher.quoteReplacement(prefix));
-return new Page(page.mediaType(), text.getBytes(StandardCharsets.UTF_8)); }
+    public static Page under(String prefix, Page page) {
+        if (prefix.isEmpty() || !page.mediaType().equals("application/json")) return page;
+        var text = SERVER.matcher(new String(page.bytes(), StandardCharsets.UTF_8))
+                .replaceFirst("$1" + Matcher.quoteReplacement(prefix));
+        return new Page(page.mediaType(), text.getBytes(StandardCharsets.UTF_8));
+    }
 
-/** The webjar contains its version, which is also the name of the folder. */
+    /** The webjar contains its version, which is also the name of the folder. */
     private static Page explorer(String mediaType, String file) {
         var facts = new Properties();
         try (var input = Pages.class.getResourceAsStream(EXPLORER_FACTS)) {

@@ -47,9 +47,11 @@ public final class PendingAnswer {
     }
 
     /** Returns what must precede a path of this node in the response. */
-public String pathPrefix() { return filter.pathPrefix(request, client); }
+    public String pathPrefix() {
+        return filter.pathPrefix(request, client);
+    }
 
-Client client() {
+    Client client() {
         return client;
     }
 
@@ -132,7 +134,7 @@ Client client() {
             var translated =
                     protocol == null ? filter.withPlacement(request, response, target) : protocol.translate(response);
             // A later request would be refused for a header that is not ASCII.
-return filter.apply(request, isLast || client.mayHideLineEnd() ? Answers.closing(translated) : translated);
+            return filter.apply(request, isLast || client.mayHideLineEnd() ? Answers.closing(translated) : translated);
         } catch (RuntimeException | Error failure) {
             outcome = ProblemKind.INTERNAL.code();
             return Answers.closing(Answers.internal(failure));

@@ -1,10 +1,10 @@
 package dev.parvi.http.responses;
 
 import dev.parvi.http.admission.Client;
-import dev.parvi.http.exchange.RequestPath;
 import dev.parvi.http.exchange.Cors;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.exchange.RequestHead;
+import dev.parvi.http.exchange.RequestPath;
 import dev.parvi.http.routes.Target;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
@@ -42,9 +42,14 @@ public final class ResponseFilter {
         this.gzip = new Gzip(settings.gzipBytesMin());
     }
 
-    String pathPrefix(HttpRequest request, Client client) { return settings.admission().proxies().prefixOf(client.address(), RequestHead.joined(request, "x-forwarded-prefix"), RequestPath.raw(request)); }
+    String pathPrefix(HttpRequest request, Client client) {
+        return settings.admission()
+                .proxies()
+                .prefixOf(
+                        client.address(), RequestHead.joined(request, "x-forwarded-prefix"), RequestPath.raw(request));
+    }
 
-/** Closes each connection after its next response. */
+    /** Closes each connection after its next response. */
     public void closeConnections() {
         closing = true;
     }

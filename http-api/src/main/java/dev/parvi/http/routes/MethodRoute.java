@@ -46,10 +46,11 @@ public record MethodRoute(
     }
 
     public static @Nullable FieldDescriptor idField(EntityType<?, ?> type, EntityType.Method method) {
-var rpc = type.service().findMethodByName(method.name());
-return rpc == null ? null : HttpRules.idField(rpc, type.idVariable()); }
+        var rpc = type.service().findMethodByName(method.name());
+        return rpc == null ? null : HttpRules.idField(rpc, type.idVariable());
+    }
 
-/** Returns the allowed HTTP methods. */
+    /** Returns the allowed HTTP methods. */
     Allow allow() {
         return method.isQuery() ? Allow.QUERY : Allow.COMMAND;
     }

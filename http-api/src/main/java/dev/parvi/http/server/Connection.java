@@ -49,7 +49,7 @@ final class Connection implements Client {
     private volatile boolean hasReceivedAll;
     private volatile boolean isMultiplexed;
     private final UnreadResponses unread;
-private final SwallowedLineEnds lineEnds = new SwallowedLineEnds();
+    private final SwallowedLineEnds lineEnds = new SwallowedLineEnds();
     private int open;
 
     Connection(InetAddress address, ConnectionSettings settings, IntConsumer onUnreadBytes, long nowNanos) {
@@ -65,11 +65,16 @@ private final SwallowedLineEnds lineEnds = new SwallowedLineEnds();
         return address;
     }
 
-    @Override public boolean mayHideLineEnd() { return lineEnds.isFound(); }
+    @Override
+    public boolean mayHideLineEnd() {
+        return lineEnds.isFound();
+    }
 
-SwallowedLineEnds lineEnds() { return lineEnds; }
+    SwallowedLineEnds lineEnds() {
+        return lineEnds;
+    }
 
-Source source() {
+    Source source() {
         return source;
     }
 

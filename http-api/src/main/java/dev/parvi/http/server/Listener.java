@@ -1,7 +1,5 @@
 package dev.parvi.http.server;
 
-import org.apache.pekko.stream.TLSProtocol.SessionBytes;
-
 import dev.parvi.http.admission.Client;
 import dev.parvi.http.admission.Counters;
 import dev.parvi.http.tls.TlsSettings;
@@ -24,6 +22,7 @@ import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.TLSClosing;
 import org.apache.pekko.stream.TLSProtocol.SendBytes;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
@@ -157,7 +156,10 @@ public final class Listener {
                         connection.unread().add(part.bytes().length());
                     return out;
                 },
-                in -> { if (in instanceof SessionBytes part) connection.lineEnds().scan(part.bytes()); return in; });
+                in -> {
+                    if (in instanceof SessionBytes part) connection.lineEnds().scan(part.bytes());
+                    return in;
+                });
         try {
             var network = transport.atop(guard).join(Flow.fromGraph(socket));
             var graph = http2 != null

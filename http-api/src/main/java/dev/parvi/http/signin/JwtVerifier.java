@@ -84,9 +84,14 @@ final class JwtVerifier {
     Principal verify(SignedJWT token) {
         var verified = process(token);
         var claims = asObject(verified.toJSONObject());
-if (!settings.issuer().equals(verified.getIssuer())) throw new NotSignedIn(Reason.INVALID, "its issuer " + verified.getIssuer() + " is not " + settings.issuer() + " (parvi.security.issuer)");
-// RFC 9449, 7.2: a thief would send such a token as a bearer token.
-if (claims.get("cnf") instanceof Map<?, ?> binding && binding.containsKey("jkt")) throw new NotSignedIn(Reason.INVALID, "it is bound to a key by DPoP, which Parvi cannot check: send a bearer token");
+        if (!settings.issuer().equals(verified.getIssuer()))
+            throw new NotSignedIn(
+                    Reason.INVALID,
+                    "its issuer " + verified.getIssuer() + " is not " + settings.issuer() + " (parvi.security.issuer)");
+        // RFC 9449, 7.2: a thief would send such a token as a bearer token.
+        if (claims.get("cnf") instanceof Map<?, ?> binding && binding.containsKey("jkt"))
+            throw new NotSignedIn(
+                    Reason.INVALID, "it is bound to a key by DPoP, which Parvi cannot check: send a bearer token");
         if (verified.getExpirationTime() == null) throw new NotSignedIn(Reason.INVALID, "it has no claim exp");
         if (audience(claims).stream().noneMatch(settings.audience()::contains))
             throw new NotSignedIn(

@@ -206,7 +206,8 @@ public final class EventStreams {
                 .mapMaterializedValue(any -> NotUsed.getInstance());
     }
 
-    private Source<ByteString, NotUsed> stream(String cursor, Opening opening) { return Source.single(EventText.retry(RETRY.toMillis(), cursor))
+    private Source<ByteString, NotUsed> stream(String cursor, Opening opening) {
+        return Source.single(EventText.retry(RETRY.toMillis(), cursor))
                 .concatLazy(counted(opening))
                 .concatLazy(Source.single(EventText.retry(RETRY_ELSEWHERE.toMillis())))
                 .keepAlive(settings.heartbeat(), EventText::heartbeat);

@@ -44,9 +44,11 @@ final class EventText {
     }
 
     /** Also gives the client the cursor with which it reconnects before its first event. */
-static ByteString retry(long millis, String cursor) { return cursor.isEmpty() ? retry(millis) : ByteString.fromString(RETRY + millis + "\nid: " + cursor + "\n\n"); }
+    static ByteString retry(long millis, String cursor) {
+        return cursor.isEmpty() ? retry(millis) : ByteString.fromString(RETRY + millis + "\nid: " + cursor + "\n\n");
+    }
 
-/**
+    /**
      * Returns a snapshot of an entity. Its id is the revision, so that a reconnecting client continues after it. {@code reply} is JSON on
      * one line.
      */

@@ -68,9 +68,20 @@ class ProxiesTest {
         assertThatThrownBy(() -> Proxies.of(List.of(), "X-Real-IP")).hasMessageContaining("parvi.http.proxies-header");
     }
 
-@ParameterizedTest
-@CsvSource({"'', 10.0.0.1, /shop/, /shop", "'', 10.0.0.1, '', ''", "'', 192.0.2.1, /shop, ../..", "'', 10.0.0.1, //other.example, ../..", "'', 10.0.0.1, '/a,/b', ../..", "'', 10.0.0.1, /a/.., ../..", "/own, 10.0.0.1, /shop, /own"})
-void only_a_setting_or_a_trusted_proxy_chooses_the_prefix(String setting, String sender, String header, String prefix) throws Exception {
-var proxies = Proxies.of(List.of("10.0.0.0/8"), "Forwarded").withPathPrefix(setting);
-assertThat(proxies.prefixOf(InetAddress.getByName(sender), header, "/wire/w1/run")).isEqualTo(prefix); }
+    @ParameterizedTest
+    @CsvSource({
+        "'', 10.0.0.1, /shop/, /shop",
+        "'', 10.0.0.1, '', ''",
+        "'', 192.0.2.1, /shop, ../..",
+        "'', 10.0.0.1, //other.example, ../..",
+        "'', 10.0.0.1, '/a,/b', ../..",
+        "'', 10.0.0.1, /a/.., ../..",
+        "/own, 10.0.0.1, /shop, /own"
+    })
+    void only_a_setting_or_a_trusted_proxy_chooses_the_prefix(
+            String setting, String sender, String header, String prefix) throws Exception {
+        var proxies = Proxies.of(List.of("10.0.0.0/8"), "Forwarded").withPathPrefix(setting);
+        assertThat(proxies.prefixOf(InetAddress.getByName(sender), header, "/wire/w1/run"))
+                .isEqualTo(prefix);
+    }
 }

@@ -12,29 +12,36 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /** Records of one partition whose offset is committed when all of them are finished. Thread-safe. */
 final class Batch {
-/** How far the time of a record may be in the future. Kafka 4 accepts an hour by default. Stored keys depend on it. */
-private static final Duration AHEAD_MAX = Duration.ofDays(1);
-
+    /** How far the time of a record may be in the future. Kafka 4 accepts an hour by default. Stored keys depend on it. */
+    private static final Duration AHEAD_MAX = Duration.ofDays(1);
 
     private final List<ConsumerRecord<byte[], byte[]>> records;
     private final OffsetAndMetadata next;
-private final long renewedMillis;
+    private final long renewedMillis;
     private final Collection<DeadLetter> deadLetters = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private volatile boolean isClosed;
     private volatile boolean isIncomplete;
     private volatile long progressNanos = System.nanoTime();
 
-    Batch(List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next, long renewedMillis) { this.records = records; this.next = next; this.renewedMillis = renewedMillis; }
+    Batch(List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next, long renewedMillis) {
+        this.records = records;
+        this.next = next;
+        this.renewedMillis = renewedMillis;
+    }
 
-/**
- * Returns a text that identifies a record forever. The time is part of it, because another record can get the same offset after Kafka has lost
- * records. In a topic that was created again, a record whose time an old one could have gets a suffix. Later ones keep the keys of
- * earlier releases, for a rollback.
- */
-String keyOf(ConsumerRecord<byte[], byte[]> record) {
-var suffix = renewedMillis != 0 && record.timestamp() < renewedMillis + AHEAD_MAX.toMillis() ? "/" + renewedMillis : "";
-return "kafka/" + record.topic() + "/" + record.partition() + "/" + record.offset() + "/" + record.timestamp() + suffix; }
+    /**
+     * Returns a text that identifies a record forever. The time is part of it, because another record can get the same offset after Kafka has lost
+     * records. In a topic that was created again, a record whose time an old one could have gets a suffix. Later ones keep the keys of
+     * earlier releases, for a rollback.
+     */
+    String keyOf(ConsumerRecord<byte[], byte[]> record) {
+        var suffix = renewedMillis != 0 && record.timestamp() < renewedMillis + AHEAD_MAX.toMillis()
+                ? "/" + renewedMillis
+                : "";
+        return "kafka/" + record.topic() + "/" + record.partition() + "/" + record.offset() + "/" + record.timestamp()
+                + suffix;
+    }
 
     List<ConsumerRecord<byte[], byte[]>> records() {
         return records;

@@ -1,8 +1,5 @@
 package dev.parvi.kafka;
 
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.common.config.AbstractConfig;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,9 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SaslConfigs;
@@ -203,12 +202,12 @@ final class ClientProperties {
 
     Map<String, Object> ofConsumer(String group) {
         var all = new HashMap<String, Object>();
-        
+
         all.put(ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG, CooperativeStickyAssignor.class.getName());
         // Otherwise, a topic that was created or deleted may go unnoticed for five minutes.
         all.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, 10_000);
         addOwn(all, ConsumerConfig.configNames());
-all.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+        all.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
         all.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
         all.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
         all.put(ConsumerConfig.GROUP_ID_CONFIG, group);
@@ -226,25 +225,35 @@ all.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
      */
     Map<String, Object> ofReader(String use) {
         var all = ofConsumer(use);
-all.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        all.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
         all.merge(ConsumerConfig.CLIENT_ID_CONFIG, use, (node, added) -> node + "-" + added);
         return all;
     }
 
     /** Returns the user's {@code auto.offset.reset}, with its variables replaced. */
-String offsetReset() {
-var all = new AbstractConfig(new ConfigDef(), settings.client(), false).originals();
-return all.getOrDefault(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest").toString().strip(); }
+    String offsetReset() {
+        var all = new AbstractConfig(new ConfigDef(), settings.client(), false).originals();
+        return all.getOrDefault(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest")
+                .toString()
+                .strip();
+    }
 
-boolean compresses() { return !settings.client().getOrDefault(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none").equals("none"); }
+    boolean compresses() {
+        return !settings.client()
+                .getOrDefault(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none")
+                .equals("none");
+    }
 
-/** Returns where a new consumer group begins. */
-OffsetSpec firstOffsets() {
-var reset = offsetReset().split(":", 2);
-if (reset.length > 1) return OffsetSpec.forTimestamp(Math.max(0, System.currentTimeMillis() - Duration.parse(reset[1]).toMillis()));
-return reset[0].equals("latest") ? OffsetSpec.latest() : OffsetSpec.earliest(); }
+    /** Returns where a new consumer group begins. */
+    OffsetSpec firstOffsets() {
+        var reset = offsetReset().split(":", 2);
+        if (reset.length > 1)
+            return OffsetSpec.forTimestamp(Math.max(
+                    0, System.currentTimeMillis() - Duration.parse(reset[1]).toMillis()));
+        return reset[0].equals("latest") ? OffsetSpec.latest() : OffsetSpec.earliest();
+    }
 
-Map<String, Object> ofAdmin() {
+    Map<String, Object> ofAdmin() {
         var all = new HashMap<String, Object>();
         addOwn(all, AdminClientConfig.configNames());
         // Kafka refuses a shorter time for a call than for a request.

@@ -1,13 +1,9 @@
 package dev.parvi.kafka;
 
-import java.util.function.Function;
-import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.ByteString;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
 import dev.parvi.entity.CommandOutcome;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EntityCommand;
@@ -17,6 +13,7 @@ import dev.parvi.http.ExternalMessages;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -61,32 +58,41 @@ final class CommandMapping implements RecordMapping {
     public Work of(ConsumerRecord<byte[], byte[]> record) {
         if (record.value() == null) throw new IllegalArgumentException("the record has no value");
         Function<MessageOrBuilder, String> idOf = read -> idField == null ? key(record) : idIn(read, idField);
-var request = request(record.value(), idOf);
-var id = idOf.apply(request);
+        var request = request(record.value(), idOf);
+        var id = idOf.apply(request);
         return new Work(new EntityName(type.name(), id).text(), entities -> send(entities, id, request));
     }
 
     private Message request(byte[] value, Function<MessageOrBuilder, String> idOf) {
         if (!RegistryHeader.isIn(value)) return messages.request(type, method, value, in.format(), idOf);
         try {
-            return messages.request(type, method, RegistryHeader.skip(value, in.format(), method.request().getDescriptorForType()), in.format(), idOf);
+            return messages.request(
+                    type,
+                    method,
+                    RegistryHeader.skip(value, in.format(), method.request().getDescriptorForType()),
+                    in.format(),
+                    idOf);
         } catch (IllegalArgumentException unreadable) {
             throw new IllegalArgumentException(
                     "after the header of a schema registry: " + unreadable.getMessage(), unreadable);
         }
     }
 
-    private static String idIn(MessageOrBuilder request, FieldDescriptor field) { var id = (String) request.getField(field); if (id.isEmpty()) throw new IllegalArgumentException(field.getName() + ", the id of the entity, is empty"); return id; }
+    private static String idIn(MessageOrBuilder request, FieldDescriptor field) {
+        var id = (String) request.getField(field);
+        if (id.isEmpty()) throw new IllegalArgumentException(field.getName() + ", the id of the entity, is empty");
+        return id;
+    }
 
-private static String key(ConsumerRecord<byte[], byte[]> record) {
+    private static String key(ConsumerRecord<byte[], byte[]> record) {
         if (record.key() == null) throw new IllegalArgumentException("the record has no key");
         if (RegistryHeader.isIn(record.key()))
             throw new IllegalArgumentException(
                     "the key is not text, but a number or in the format of a schema registry;"
                             + " take the id from a field of the request");
         var key = ByteString.copyFrom(record.key());
-if (!key.isValidUtf8()) throw new IllegalArgumentException("the key is not text in UTF-8");
-return key.toStringUtf8();
+        if (!key.isValidUtf8()) throw new IllegalArgumentException("the key is not text in UTF-8");
+        return key.toStringUtf8();
     }
 
     private CompletableFuture<CommandOutcome> send(EntityClient entities, String id, Message request) {

@@ -1,9 +1,5 @@
 package dev.parvi.kafka;
 
-import dev.parvi.persistence.EventStore;
-import dev.parvi.protobuf.Risk;
-import java.util.stream.Stream;
-import dev.parvi.metrics.TopicMetrics;
 import com.google.protobuf.Message;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -11,6 +7,9 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.ExternalMessages;
 import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.metrics.TopicMetrics;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.Risk;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.protobuf.Topics;
 import dev.parvi.runtime.code.Connector;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,7 @@ final class KafkaConnection implements Connector.Connection {
         this.settings = settings;
         this.properties = new ClientProperties(settings);
         properties.check();
-KafkaRisks.warn(settings);
+        KafkaRisks.warn(settings);
         var types = new ArrayList<EntityType<?, ?>>();
         for (var entity : entities) types.add(entity.type());
         var messages = new ExternalMessages(types, http);
@@ -118,15 +118,22 @@ KafkaRisks.warn(settings);
         if (check == null) check = new KafkaCheck(settings, properties, group);
         if (mappings.isEmpty() || receiver != null) return;
         var sender = new RecordSender(mappings, entities, handlers, callbacks);
-        for (var topic : mappings.keySet()) { TopicMetrics.onCommitted(topic, 0, 0); TopicMetrics.onGaps(topic, 0); }
-receiver = RecordReceiver.start(() -> new MemberTopics(properties, store, group), topics -> {
-mappings.keySet().forEach(topics::begin);
-return new Membership(new KafkaConsumer<>(properties.ofConsumer(group)), deadLetters(), sender, topics, role); }); }
+        for (var topic : mappings.keySet()) {
+            TopicMetrics.onCommitted(topic, 0, 0);
+            TopicMetrics.onGaps(topic, 0);
+        }
+        receiver = RecordReceiver.start(() -> new MemberTopics(properties, store, group), topics -> {
+            mappings.keySet().forEach(topics::begin);
+            return new Membership(
+                    new KafkaConsumer<>(properties.ofConsumer(group)), deadLetters(), sender, topics, role);
+        });
+    }
 
-@Override
-public List<Risk> risks(EventStore store) {
-var gaps = settings.in().stream().flatMap(in -> new StoredTopic(store, in.topic()).risks());
-return Stream.concat(KafkaRisks.of(settings).stream(), gaps).toList(); }
+    @Override
+    public List<Risk> risks(EventStore store) {
+        var gaps = settings.in().stream().flatMap(in -> new StoredTopic(store, in.topic()).risks());
+        return Stream.concat(KafkaRisks.of(settings).stream(), gaps).toList();
+    }
 
     /** Returns the writer for the dead letters of each topic. */
     private Map<String, DeadLetters> deadLetters() {
@@ -135,7 +142,8 @@ return Stream.concat(KafkaRisks.of(settings).stream(), gaps).toList(); }
         for (var in : settings.in())
             byTopic.put(
                     in.topic(),
-                    distinct.computeIfAbsent(in.deadLetters(), topic -> new DeadLetters(properties, topic, settings::isInCircle)));
+                    distinct.computeIfAbsent(
+                            in.deadLetters(), topic -> new DeadLetters(properties, topic, settings::isInCircle)));
         return byTopic;
     }
 

@@ -91,13 +91,14 @@ record KafkaSettings(
     }
 
     /** Returns whether the dead letters of a topic would return to it, directly or through other inputs. */
-boolean isInCircle(String topic) {
-var targets = in.stream().collect(Collectors.toMap(In::topic, In::deadLetters));
-var next = targets.get(topic);
-for (var steps = 0; steps < in.size() && next != null && !next.equals(topic); steps++) next = targets.get(next);
-return topic.equals(next); }
+    boolean isInCircle(String topic) {
+        var targets = in.stream().collect(Collectors.toMap(In::topic, In::deadLetters));
+        var next = targets.get(topic);
+        for (var steps = 0; steps < in.size() && next != null && !next.equals(topic); steps++) next = targets.get(next);
+        return topic.equals(next);
+    }
 
-private void check() {
+    private void check() {
         if (isUsed() && !SERVERS.matcher(servers).matches())
             throw new IllegalArgumentException(
                     AT + "servers must be \"host:port\" or \"host:port,host:port\", but is \"" + servers + "\"");

@@ -32,9 +32,9 @@ record Lag(Admin admin, String group) {
             var position = handled.get(partition);
             var begin = requireNonNull(first.get(partition));
             var last = requireNonNull(end.get(partition));
-// An offset beyond the end remains from a partition that has lost its records.
-var next = position == null || position.offset() > last ? begin : Math.max(begin, position.offset());
-lag.merge(partition.topic(), Math.max(0, last - next), Long::sum);
+            // An offset beyond the end remains from a partition that has lost its records.
+            var next = position == null || position.offset() > last ? begin : Math.max(begin, position.offset());
+            lag.merge(partition.topic(), Math.max(0, last - next), Long::sum);
         }
         return lag;
     }
@@ -45,7 +45,7 @@ lag.merge(partition.topic(), Math.max(0, last - next), Long::sum);
         for (var partition : partitions) specs.put(partition, spec);
         var offsets = new HashMap<TopicPartition, Long>();
         // Records behind an open transaction wait too.
-admin.listOffsets(specs, new ListOffsetsOptions(IsolationLevel.READ_UNCOMMITTED))
+        admin.listOffsets(specs, new ListOffsetsOptions(IsolationLevel.READ_UNCOMMITTED))
                 .all()
                 .get()
                 .forEach((partition, found) -> offsets.put(partition, found.offset()));

@@ -2,7 +2,6 @@ package dev.parvi.kafka;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.parvi.metrics.TopicMetrics;
 import dev.parvi.protobuf.StoreRole;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,8 +46,8 @@ final class Membership implements ConsumerRebalanceListener, AutoCloseable {
     private final Map<String, DeadLetters> deadLetters;
     private final RecordSender sender;
     private final GroupOffsets offsets;
-private final MemberTopics topics;
-private final RecordFetcher fetcher;
+    private final MemberTopics topics;
+    private final RecordFetcher fetcher;
     private final Map<TopicPartition, Batch> batches = new HashMap<>();
     /** The finished batches whose dead letters are not written yet. Their partitions wait, and nothing else does. */
     private final Map<TopicPartition, RejectedBatch> rejected = new HashMap<>();
@@ -60,26 +59,31 @@ private final RecordFetcher fetcher;
             Consumer<byte[], byte[]> consumer,
             Map<String, DeadLetters> deadLetters,
             RecordSender sender,
-            MemberTopics topics, StoreRole store) {
+            MemberTopics topics,
+            StoreRole store) {
         this.consumer = consumer;
         this.deadLetters = deadLetters;
         this.sender = sender;
         this.offsets = new GroupOffsets(consumer, topics, store);
-this.topics = topics;
-this.fetcher = new RecordFetcher(consumer, topics, offsets);
-consumer.subscribe(sender.mappings().keySet(), this); }
+        this.topics = topics;
+        this.fetcher = new RecordFetcher(consumer, topics, offsets);
+        consumer.subscribe(sender.mappings().keySet(), this);
+    }
 
     /** Receives records, and commits the batches that are finished. Returns false if the node must join the group again. */
-boolean advance() {
-pauseBusy();
-var received = fetcher.poll(isBusy() ? POLL_BUSY : POLL).orElse(null);
-if (received == null) return false;
-var ends = offsets.takeMoved();
-ends.keySet().removeIf(partition -> batches.containsKey(partition) || rejected.containsKey(partition));
-ends.putAll(received.nextOffsets());
-var begun = new ArrayList<Batch>();
-ends.forEach((partition, next) -> {
-var batch = new Batch(received.records(partition), next, topics.versionOf(partition.topic()).renewedMillis());
+    boolean advance() {
+        pauseBusy();
+        var received = fetcher.poll(isBusy() ? POLL_BUSY : POLL).orElse(null);
+        if (received == null) return false;
+        var ends = offsets.takeMoved();
+        ends.keySet().removeIf(partition -> batches.containsKey(partition) || rejected.containsKey(partition));
+        ends.putAll(received.nextOffsets());
+        var begun = new ArrayList<Batch>();
+        ends.forEach((partition, next) -> {
+            var batch = new Batch(
+                    received.records(partition),
+                    next,
+                    topics.versionOf(partition.topic()).renewedMillis());
             batches.put(partition, batch);
             begun.add(batch);
         });
@@ -87,7 +91,7 @@ var batch = new Batch(received.records(partition), next, topics.versionOf(partit
         begun.forEach(batch -> sender.send(batch, this::isOwner));
         commitFinished(batches);
         rejected.values().removeIf(RejectedBatch::advance);
-return true;
+        return true;
     }
 
     private boolean isBusy() {

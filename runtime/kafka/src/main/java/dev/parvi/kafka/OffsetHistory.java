@@ -1,7 +1,5 @@
 package dev.parvi.kafka;
 
-import org.apache.kafka.common.Uuid;
-
 import dev.parvi.protobuf.StoreRole;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The offsets that one partition had at earlier times. It is the metadata of the committed offset, so a restore of the store does not change it. The
@@ -29,29 +28,38 @@ record OffsetHistory(long generation, long topic, long renewedMillis, List<Point
     private static final int POINTS_MAX = 80;
 
     /** A number of the text has 18 digits, of which the seconds take ten. */
-private static final long TAGS = 100_000_000;
+    private static final long TAGS = 100_000_000;
 
-private static final String START = "parvi ";
+    private static final String START = "parvi ";
     private static final Pattern TEXT = Pattern.compile(START + "\\d{1,18}( \\d{1,18}:\\d{1,18})*");
 
     /** All records before the offset had their outcomes at this time. */
     record Point(long millis, long offset) {}
 
-    OffsetHistory(long generation, List<Point> points) { this(generation, 0, 0, points); }
+    OffsetHistory(long generation, List<Point> points) {
+        this(generation, 0, 0, points);
+    }
 
-/** Committed offsets contain the result, so it must never change. */
-static long tagOf(String topicId) { return 1 + Math.floorMod(Uuid.fromString(topicId).getLeastSignificantBits(), TAGS - 1); }
+    /** Committed offsets contain the result, so it must never change. */
+    static long tagOf(String topicId) {
+        return 1 + Math.floorMod(Uuid.fromString(topicId).getLeastSignificantBits(), TAGS - 1);
+    }
 
-/** Returns the history with this tag, and with the start that has to follow a tag. */
-OffsetHistory of(long tag, long renewed) {
-var all = new ArrayList<>(points);
-if (all.isEmpty() || all.get(0).millis != 0) all.add(0, new Point(0, 0));
-return new OffsetHistory(generation, tag, renewed, List.copyOf(all)); }
+    /** Returns the history with this tag, and with the start that has to follow a tag. */
+    OffsetHistory of(long tag, long renewed) {
+        var all = new ArrayList<>(points);
+        if (all.isEmpty() || all.get(0).millis != 0) all.add(0, new Point(0, 0));
+        return new OffsetHistory(generation, tag, renewed, List.copyOf(all));
+    }
 
-/** Returns the history of a partition that is read again from this offset. */
-OffsetHistory upTo(long offset) { return new OffsetHistory(generation, points.stream().filter(point -> point.offset <= offset).toList()); }
+    /** Returns the history of a partition that is read again from this offset. */
+    OffsetHistory upTo(long offset) {
+        return new OffsetHistory(
+                generation,
+                points.stream().filter(point -> point.offset <= offset).toList());
+    }
 
-/** Returns an empty result for an offset that an operator or an earlier release has committed. */
+    /** Returns an empty result for an offset that an operator or an earlier release has committed. */
     static Optional<OffsetHistory> parse(String metadata) {
         if (!TEXT.matcher(metadata).matches()) return Optional.empty();
         var words = List.of(metadata.substring(START.length()).split(" ", -1));
@@ -61,13 +69,21 @@ OffsetHistory upTo(long offset) { return new OffsetHistory(generation, points.st
                 .map(pair -> new Point(Long.parseLong(pair[0]), Long.parseLong(pair[1])))
                 .toList();
         var generation = Long.parseLong(words.get(0));
-var hasTag = points.size() > 1 && points.get(1).millis == 0;
-return Optional.of(hasTag ? new OffsetHistory(generation, points.get(0).offset % TAGS, points.get(0).offset / TAGS * 1_000, points.subList(1, points.size())) : new OffsetHistory(generation, points));
+        var hasTag = points.size() > 1 && points.get(1).millis == 0;
+        return Optional.of(
+                hasTag
+                        ? new OffsetHistory(
+                                generation,
+                                points.get(0).offset % TAGS,
+                                points.get(0).offset / TAGS * 1_000,
+                                points.subList(1, points.size()))
+                        : new OffsetHistory(generation, points));
     }
 
     String text() {
         return START
-                + generation + (topic == 0 ? "" : " 0:" + (renewedMillis / 1_000 * TAGS + topic))
+                + generation
+                + (topic == 0 ? "" : " 0:" + (renewedMillis / 1_000 * TAGS + topic))
                 + points.stream()
                         .map(point -> " " + point.millis + ":" + point.offset)
                         .collect(Collectors.joining());

@@ -1,6 +1,5 @@
 package dev.parvi.kafka;
 
-import java.util.function.Function;
 import dev.parvi.tasks.BackgroundTask;
 import dev.parvi.tasks.Daemons;
 import dev.parvi.tasks.TaskFailure;
@@ -8,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 
@@ -16,13 +16,14 @@ final class RecordReceiver implements Runnable {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     private final Supplier<MemberTopics> topics;
-private final Function<MemberTopics, Membership> group;
+    private final Function<MemberTopics, Membership> group;
     private final BackgroundTask task = BackgroundTask.regular("kafka-in");
     private final CountDownLatch stop = new CountDownLatch(1);
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
     private RecordReceiver(Supplier<MemberTopics> topics, Function<MemberTopics, Membership> group) {
-        this.topics = topics;this.group = group;
+        this.topics = topics;
+        this.group = group;
     }
 
     /** @param group joins the consumer group */
@@ -43,7 +44,9 @@ private final Function<MemberTopics, Membership> group;
     }
 
     private void receive() {
-        try (var read = topics.get(); var membership = group.apply(read)) { while (!isStopped(Duration.ZERO) && membership.advance()) {
+        try (var read = topics.get();
+                var membership = group.apply(read)) {
+            while (!isStopped(Duration.ZERO) && membership.advance()) {
                 membership.problem().map(TaskFailure::new).ifPresentOrElse(task::onFailure, task::onSuccess);
             }
         } catch (KafkaException failure) {

@@ -91,8 +91,6 @@ record RecordSender(Map<String, RecordMapping> mappings, EntityClient entities, 
         }
     }
 
-    
-
     static String reason(Throwable failure) {
         var cause = Failures.cause(failure);
         if (cause instanceof Rejection rejection) return rejection.code() + ": " + rejection.message();

@@ -49,12 +49,17 @@ class CommandMappingTest {
     }
 
     @Test
-void a_header_that_names_another_message_is_refused() { assertThatThrownBy(() -> work(Format.PROTOBUF, KEY, "000000002a 0202 0805")).hasMessageContaining("names bank.v1.WithdrawRequest"); }
+    void a_header_that_names_another_message_is_refused() {
+        assertThatThrownBy(() -> work(Format.PROTOBUF, KEY, "000000002a 0202 0805"))
+                .hasMessageContaining("names bank.v1.WithdrawRequest");
+    }
 
-@Test
-void binary_keys_do_not_become_one_id() { assertThatThrownBy(() -> work(Format.PROTOBUF, bytes("ff"), "0805")).hasMessageContaining("UTF-8"); }
+    @Test
+    void binary_keys_do_not_become_one_id() {
+        assertThatThrownBy(() -> work(Format.PROTOBUF, bytes("ff"), "0805")).hasMessageContaining("UTF-8");
+    }
 
-@Test
+    @Test
     void a_key_of_a_registry_is_no_id() {
         assertThatThrownBy(() -> work(Format.PROTOBUF, bytes("000000002a 06696461"), "0805"))
                 .hasMessageContaining("schema registry");

@@ -1,7 +1,5 @@
 package dev.parvi.kafka;
 
-import dev.parvi.persistence.EventStore;
-import dev.parvi.core.memory.InMemoryStore;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,11 +11,13 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.parvi.core.memory.InMemoryStore;
 import dev.parvi.core.workers.TransactionalConsumer;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.http.tls.CertificateAuthority;
 import dev.parvi.node.ParviNode;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.samples.bank.Account;
 import dev.parvi.samples.bank.AccountClient;
@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
 class KafkaIT {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String PASSWORD = "correct";
-private static final EventStore STORE = new InMemoryStore();
+    private static final EventStore STORE = new InMemoryStore();
     private static final Path SETTINGS = Path.of("..", "..", "samples", "kafka.conf");
 
     @TempDir
@@ -421,7 +421,10 @@ private static final EventStore STORE = new InMemoryStore();
                 .orElseThrow();
         try {
             connection.start(
-                    InMemoryEntities.of(Clock.systemUTC(), new Driver()), "other", STORE, StoreRole.getDefaultInstance());
+                    InMemoryEntities.of(Clock.systemUTC(), new Driver()),
+                    "other",
+                    STORE,
+                    StoreRole.getDefaultInstance());
             await().atMost(Duration.ofSeconds(10))
                     .until(() ->
                             messages(log).anyMatch(line -> line.contains("check parvi.kafka.client.sasl.jaas.config")));

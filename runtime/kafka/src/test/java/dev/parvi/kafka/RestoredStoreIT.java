@@ -1,6 +1,5 @@
 package dev.parvi.kafka;
 
-import org.apache.kafka.clients.producer.ProducerRecord;
 import static dev.parvi.servers.TestLimits.WAIT_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -23,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,53 +111,84 @@ class RestoredStoreIT {
     }
 
     @Test
-void three_nodes_read_a_topic_that_was_created_again_through_a_kill_and_a_restore() throws IOException {
-var data = folder.resolve("nodes");
-var backup = Files.createDirectory(folder.resolve("backup"));
-try (var broker = KafkaServer.start(folder.resolve("kafka"), 0); var topics = new Topics(broker.address())) {
-topics.create("deposits");
-topics.create("deposits.dead-letters", Map.of("max.message.bytes", "32000"));
-depositInEachPartition(topics, 20);
-try (var cluster = TestCluster.start(data, 3, List.of("--set", "parvi.kafka.servers=" + broker.address(), "--set", "parvi.kafka.in=[{topic = deposits, entity = account, method = Deposit}]"))) {
-awaitBalance(cluster, 80);
-topics.delete("deposits");
-topics.create("deposits");
-topics.write(List.of(new ProducerRecord<>("deposits", 1, "ann", "x".repeat(50_000))));
-depositInEachPartition(topics, 50);
-cluster.apply(Fault.kill("C"));
-awaitBalance(cluster, 280);
-await().atMost(WAIT_MAX).untilAsserted(() -> assertThat(topics.read("deposits.dead-letters")).hasSize(1));
+    void three_nodes_read_a_topic_that_was_created_again_through_a_kill_and_a_restore() throws IOException {
+        var data = folder.resolve("nodes");
+        var backup = Files.createDirectory(folder.resolve("backup"));
+        try (var broker = KafkaServer.start(folder.resolve("kafka"), 0);
+                var topics = new Topics(broker.address())) {
+            topics.create("deposits");
+            topics.create("deposits.dead-letters", Map.of("max.message.bytes", "32000"));
+            depositInEachPartition(topics, 20);
+            try (var cluster = TestCluster.start(
+                    data,
+                    3,
+                    List.of(
+                            "--set",
+                            "parvi.kafka.servers=" + broker.address(),
+                            "--set",
+                            "parvi.kafka.in=[{topic = deposits, entity = account, method = Deposit}]"))) {
+                awaitBalance(cluster, 80);
+                topics.delete("deposits");
+                topics.create("deposits");
+                topics.write(List.of(new ProducerRecord<>("deposits", 1, "ann", "x".repeat(50_000))));
+                depositInEachPartition(topics, 50);
+                cluster.apply(Fault.kill("C"));
+                awaitBalance(cluster, 280);
+                await().atMost(WAIT_MAX)
+                        .untilAsserted(() ->
+                                assertThat(topics.read("deposits.dead-letters")).hasSize(1));
 
-cluster.apply(Fault.terminate("B"));
-cluster.apply(Fault.terminate("A"));
-copy(data, backup);
-var lostSince = System.currentTimeMillis();
-depositInEachPartition(topics, 10);
-cluster.apply(Fault.restart("A"));
-awaitBalance(cluster, 320);
-cluster.apply(Fault.terminate("A"));
+                cluster.apply(Fault.terminate("B"));
+                cluster.apply(Fault.terminate("A"));
+                copy(data, backup);
+                var lostSince = System.currentTimeMillis();
+                depositInEachPartition(topics, 10);
+                cluster.apply(Fault.restart("A"));
+                awaitBalance(cluster, 320);
+                cluster.apply(Fault.terminate("A"));
 
-restore(backup, data, lostSince);
-topics.trim("deposits", 57);
-depositInEachPartition(topics, 1);
-cluster.apply(Fault.restart("A"));
-awaitBalance(cluster, 320 - 7 + 4);
-await().atMost(WAIT_MAX).untilAsserted(() -> assertThat(TestNode.send("GET", cluster.node("A").managementUrl() + "/status", "").body()).contains("deposits was created again", "deposits-0 no longer has the 57 offsets from 0 to 56"));
-awaitBalance(cluster, 320 - 7 + 4);
-} } }
+                restore(backup, data, lostSince);
+                topics.trim("deposits", 57);
+                depositInEachPartition(topics, 1);
+                cluster.apply(Fault.restart("A"));
+                awaitBalance(cluster, 320 - 7 + 4);
+                await().atMost(WAIT_MAX)
+                        .untilAsserted(() -> assertThat(
+                                        TestNode.send("GET", cluster.node("A").managementUrl() + "/status", "")
+                                                .body())
+                                .contains(
+                                        "deposits was created again",
+                                        "deposits-0 no longer has the 57 offsets from 0 to 56"));
+                awaitBalance(cluster, 320 - 7 + 4);
+            }
+        }
+    }
 
-private static void depositInEachPartition(Topics topics, int count) { for (var partition = 0; partition < 4; partition++) topics.deposit("deposits", partition, "ann", count); }
+    private static void depositInEachPartition(Topics topics, int count) {
+        for (var partition = 0; partition < 4; partition++) topics.deposit("deposits", partition, "ann", count);
+    }
 
-private static void awaitBalance(TestCluster cluster, int balance) {
-await().atMost(WAIT_MAX.multipliedBy(2)).untilAsserted(() -> assertThat(TestNode.send("GET", cluster.node("A").url() + "/account/ann", "").body()).contains("\"" + balance + "\"")); }
+    private static void awaitBalance(TestCluster cluster, int balance) {
+        await().atMost(WAIT_MAX.multipliedBy(2))
+                .untilAsserted(() -> assertThat(
+                                TestNode.send("GET", cluster.node("A").url() + "/account/ann", "")
+                                        .body())
+                        .contains("\"" + balance + "\""));
+    }
 
-private static void restore(Path backup, Path data, long lostSince) throws IOException {
-copy(backup, data);
-try (var store = open(data)) {
-var role = StoreRole.newBuilder().setGeneration(GENERATION).setLostSinceMillis(lostSince);
-assertThat(StoredRole.read(store).join().replace(store, role.build()).join()).isPresent(); } }
+    private static void restore(Path backup, Path data, long lostSince) throws IOException {
+        copy(backup, data);
+        try (var store = open(data)) {
+            var role = StoreRole.newBuilder().setGeneration(GENERATION).setLostSinceMillis(lostSince);
+            assertThat(StoredRole.read(store)
+                            .join()
+                            .replace(store, role.build())
+                            .join())
+                    .isPresent();
+        }
+    }
 
-private static List<String> headers(Topics topics, String name) {
+    private static List<String> headers(Topics topics, String name) {
         return topics.read("events").stream()
                 .map(record -> Topics.header(record, name))
                 .toList();

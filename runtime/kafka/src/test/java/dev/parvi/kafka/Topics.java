@@ -1,14 +1,11 @@
 package dev.parvi.kafka;
 
-import java.util.Collections;
-import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.admin.RecordsToDelete;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +14,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads and writes topics, as any other program would. */
 final class Topics implements AutoCloseable {
     private final String servers;
-private final long millis = System.currentTimeMillis();
+    private final long millis = System.currentTimeMillis();
     private final KafkaProducer<String, String> producer;
     private final Map<String, List<ConsumerRecord<String, String>>> deleted = new HashMap<>();
 
@@ -66,28 +65,43 @@ private final long millis = System.currentTimeMillis();
         administer(admin -> admin.createTopics(all).all());
     }
 
-    void create(String name, Map<String, String> settings) { administer(admin -> admin.createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(settings))).all()); }
+    void create(String name, Map<String, String> settings) {
+        administer(admin -> admin.createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(settings)))
+                .all());
+    }
 
-void grow(String topic, int partitions) { administer(admin -> admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions))).all()); }
+    void grow(String topic, int partitions) {
+        administer(admin -> admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions)))
+                .all());
+    }
 
-/** Removes the start of the first partition, as retention does. */
-void trim(String topic, long offset) { administer(admin -> admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset))).all()); }
+    /** Removes the start of the first partition, as retention does. */
+    void trim(String topic, long offset) {
+        administer(
+                admin -> admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset)))
+                        .all());
+    }
 
-/** Returns a new producer, which knows no earlier topic, and does not overtake a request that a new partition has refused. */
-KafkaProducer<String, String> producer(Map<String, Object> settings) {
-var all = new HashMap<>(settings);
-all.putAll(Map.of("bootstrap.servers", servers, "max.in.flight.requests.per.connection", 1));
-return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer()); }
+    /** Returns a new producer, which knows no earlier topic, and does not overtake a request that a new partition has refused. */
+    KafkaProducer<String, String> producer(Map<String, Object> settings) {
+        var all = new HashMap<>(settings);
+        all.putAll(Map.of("bootstrap.servers", servers, "max.in.flight.requests.per.connection", 1));
+        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+    }
 
-/** Returns when Kafka has the records. */
-void write(List<ProducerRecord<String, String>> records) {
-try (var writer = producer(Map.of())) { records.stream().map(writer::send).toList().forEach(KafkaFailures::await); } }
+    /** Returns when Kafka has the records. */
+    void write(List<ProducerRecord<String, String>> records) {
+        try (var writer = producer(Map.of())) {
+            records.stream().map(writer::send).toList().forEach(KafkaFailures::await);
+        }
+    }
 
-/** Writes deposits of 1, which all have the same time. */
-void deposit(String topic, int partition, String account, int count) {
-write(Collections.nCopies(count, new ProducerRecord<>(topic, partition, millis, account, "{\"amount\": 1}"))); }
+    /** Writes deposits of 1, which all have the same time. */
+    void deposit(String topic, int partition, String account, int count) {
+        write(Collections.nCopies(count, new ProducerRecord<>(topic, partition, millis, account, "{\"amount\": 1}")));
+    }
 
-/** Deletes a topic. {@link #read} still returns its records, before those of a new topic with its name. */
+    /** Deletes a topic. {@link #read} still returns its records, before those of a new topic with its name. */
     void delete(String topic) {
         deleted.put(topic, read(topic));
         administer(admin -> admin.deleteTopics(List.of(topic)).all());

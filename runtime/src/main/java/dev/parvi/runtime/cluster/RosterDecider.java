@@ -18,7 +18,6 @@ import org.apache.pekko.management.cluster.bootstrap.JoinDecision;
 import org.apache.pekko.management.cluster.bootstrap.JoinOtherSeedNodes;
 import org.apache.pekko.management.cluster.bootstrap.JoinSelf$;
 import org.apache.pekko.management.cluster.bootstrap.KeepProbing$;
-import org.apache.pekko.management.cluster.bootstrap.LowestAddressJoinDecider;
 import org.apache.pekko.management.cluster.bootstrap.SeedNodesInformation;
 import org.apache.pekko.management.cluster.bootstrap.SeedNodesObservation;
 import org.slf4j.Logger;
@@ -143,8 +142,11 @@ public final class RosterDecider implements JoinDecider {
         }
         var living = addressesIn(roster);
         LOG.info("The store has a living cluster, which this node joins: {}", living);
-        founder.progress().onSearch("it has asked " + names(living) + " to let it join. They and this node must reach each other at parvi.node.host and parvi.node.port, here " + Cluster.get(system).selfAddress());
-return new JoinOtherSeedNodes(living);
+        founder.progress()
+                .onSearch("it has asked " + names(living)
+                        + " to let it join. They and this node must reach each other at parvi.node.host and parvi.node.port, here "
+                        + Cluster.get(system).selfAddress());
+        return new JoinOtherSeedNodes(living);
     }
 
     /** A stop ends the challenge without an answer, so its result proves nothing. */

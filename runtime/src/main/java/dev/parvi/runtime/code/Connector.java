@@ -1,12 +1,12 @@
 package dev.parvi.runtime.code;
 
-import dev.parvi.persistence.EventStore;
-import dev.parvi.protobuf.Risk;
 import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.persistence.EventStore;
+import dev.parvi.protobuf.Risk;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.protobuf.Topics;
 import java.util.List;
@@ -54,9 +54,11 @@ public interface Connector {
         }
 
         /** Tests the conditions of its guarantees. Blocks, and can be called at any time. */
-default List<Risk> risks(EventStore store) { return List.of(); }
+        default List<Risk> risks(EventStore store) {
+            return List.of();
+        }
 
-/** Sets the recorded names of the events of a consumer, if it is one of these. */
+        /** Sets the recorded names of the events of a consumer, if it is one of these. */
         default void publishAs(String consumer, List<String> names) {}
 
         /**

@@ -1,13 +1,13 @@
 package dev.parvi.runtime.code;
 
-import dev.parvi.persistence.EventStore;
-import dev.parvi.protobuf.Risk;
 import com.typesafe.config.Config;
 import dev.parvi.core.schema.ConsumerCheck;
 import dev.parvi.entity.EntityClient;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.DeclaredConsumer;
+import dev.parvi.protobuf.Risk;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.protobuf.Topics;
 import dev.parvi.runtime.config.NodeSettings;
@@ -83,9 +83,11 @@ public final class Connectors {
         return together.build();
     }
 
-    public List<Risk> risks(EventStore store) { return all.stream().flatMap(each -> each.risks(store).stream()).toList(); }
+    public List<Risk> risks(EventStore store) {
+        return all.stream().flatMap(each -> each.risks(store).stream()).toList();
+    }
 
-public void start(EntityClient entities, String cluster, EventStore store, StoreRole role) {
+    public void start(EntityClient entities, String cluster, EventStore store, StoreRole role) {
         all.forEach(each -> each.start(entities, cluster, store, role));
     }
 

@@ -7,12 +7,16 @@ import org.jspecify.annotations.Nullable;
 public final class JoinProgress {
     private volatile int membersNeeded;
     private volatile @Nullable String obstacle;
-private volatile String search = "it has found no contact point: check parvi.node.formation";
+    private volatile String search = "it has found no contact point: check parvi.node.formation";
 
-/** Returns what the search for the cluster waits for. */
-public String search() { return search; }
+    /** Returns what the search for the cluster waits for. */
+    public String search() {
+        return search;
+    }
 
-public void onSearch(String state) { search = state; }
+    public void onSearch(String state) {
+        search = state;
+    }
 
     /** Returns how many nodes the roster must list before this one serves. It is 0 unless this node founds the cluster. */
     public int membersNeeded() {

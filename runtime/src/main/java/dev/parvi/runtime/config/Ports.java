@@ -18,12 +18,18 @@ public final class Ports {
      * @param port the port, or 0 for any free one
      * @param key the prefix of the settings, without {@code .host} and {@code .port}
      */
-    public static void requireFree(String host, int port, String key) { requireFree(host, key + ".host", port, key + ".port"); }
+    public static void requireFree(String host, int port, String key) {
+        requireFree(host, key + ".host", port, key + ".port");
+    }
 
-static void requireFree(String host, String hostKey, int port, String portKey) {
-var forwarded = hostKey.equals("parvi.node.host") ? ", or set parvi.node.bind-host if it is forwarded" : "";
-if (!canListen(resolved(host, hostKey), 0)) throw StartFailure.of(StartFailure.Exit.MACHINE, hostKey + " " + host + " is not an address of this machine: choose another one" + forwarded + ".");
-if (port != 0 && !canListen(resolved(host, hostKey), port)) throw taken(host, port, portKey); }
+    static void requireFree(String host, String hostKey, int port, String portKey) {
+        var forwarded = hostKey.equals("parvi.node.host") ? ", or set parvi.node.bind-host if it is forwarded" : "";
+        if (!canListen(resolved(host, hostKey), 0))
+            throw StartFailure.of(
+                    StartFailure.Exit.MACHINE,
+                    hostKey + " " + host + " is not an address of this machine: choose another one" + forwarded + ".");
+        if (port != 0 && !canListen(resolved(host, hostKey), port)) throw taken(host, port, portKey);
+    }
 
     public static void requireFreeForGrpc(String host, int port) {
         if (!canListen(resolved(host, "parvi.http.host"), port))
@@ -52,9 +58,11 @@ if (port != 0 && !canListen(resolved(host, hostKey), port)) throw taken(host, po
         }
     }
 
-    public static StartFailure inUse(String host, int port, String key) {return taken(host, port, key + ".port"); }
+    public static StartFailure inUse(String host, int port, String key) {
+        return taken(host, port, key + ".port");
+    }
 
-private static StartFailure taken(String host, int port, String key) {
+    private static StartFailure taken(String host, int port, String key) {
         return StartFailure.of(
                 StartFailure.Exit.MACHINE,
                 "Port " + port + " on " + host + " is taken by another process"

@@ -187,13 +187,13 @@ public final class ConsumerAdmin {
     }
 
     /** Returns the time of the first event after the cursor, or the maximum if there is none. A long search takes several calls, and counts as a lag from its start. */
-private long oldest(EventConsumer<?> consumer, int worker, String cursor) {
+    private long oldest(EventConsumer<?> consumer, int worker, String cursor) {
         var name = consumer.name() + "/" + worker;
         var known = scanned.get(name);
         var at = known != null && known.from().equals(cursor) ? known.to() : cursor;
-var since = Math.min(System.currentTimeMillis(), known == null ? Long.MAX_VALUE : known.unfinishedSince());
-scanned.put(name, new Scanned(cursor, at, Long.MAX_VALUE));
-for (var pages = 0; pages < PAGES_MAX; pages++) {
+        var since = Math.min(System.currentTimeMillis(), known == null ? Long.MAX_VALUE : known.unfinishedSince());
+        scanned.put(name, new Scanned(cursor, at, Long.MAX_VALUE));
+        for (var pages = 0; pages < PAGES_MAX; pages++) {
             var page = read(consumer, worker, at, 1);
             if (!page.events().isEmpty()) return time(page.events().get(0));
             at = page.next();
@@ -204,8 +204,8 @@ for (var pages = 0; pages < PAGES_MAX; pages++) {
                         ? System.currentTimeMillis() - page.delayMillis()
                         : Long.MAX_VALUE;
         }
-scanned.put(name, new Scanned(cursor, at, since));
-return since;
+        scanned.put(name, new Scanned(cursor, at, since));
+        return since;
     }
 
     private DeliveryStore.Page read(EventConsumer<?> consumer, int worker, String cursor, int max) {

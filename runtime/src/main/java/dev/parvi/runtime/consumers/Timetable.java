@@ -33,16 +33,19 @@ public final class Timetable {
     /** Returns the commands that are due first, of the consumers with these names. */
     public ScheduledView earliest(Predicate<String> names, int max) {
         var all = new ArrayList<ScheduledCommand>();
-var hasMore = false;
+        var hasMore = false;
         for (var consumer : consumers) {
             if (!names.test(consumer.name())) continue;
             var reads = ownersOf(consumer)
                     .map(owner -> store.timers().earliest(owner, max + 1))
                     .toList();
             for (var read : reads) {
-hasMore |= read.join().end() != null;
-for (var timer : read.join().timers()) all.add(view(consumer.name(), timer).toBuilder().setSource(timer.entity()).build());
-}
+                hasMore |= read.join().end() != null;
+                for (var timer : read.join().timers())
+                    all.add(view(consumer.name(), timer).toBuilder()
+                            .setSource(timer.entity())
+                            .build());
+            }
         }
         all.sort(Comparator.comparing(ScheduledCommand::getTime, Timestamps.comparator()));
         return ScheduledView.newBuilder()

@@ -27,7 +27,7 @@ public final class Readiness {
 
     public static final Verdict WARMING_UP = Verdict.notReady("the node is warming up");
 
-public static final Verdict NO_MEMBER = Verdict.notReady("the node is not yet a member of the cluster");
+    public static final Verdict NO_MEMBER = Verdict.notReady("the node is not yet a member of the cluster");
 
     private final BooleanSupplier isMember;
     private final WarmUp work;

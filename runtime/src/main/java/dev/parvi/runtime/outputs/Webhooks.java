@@ -1,6 +1,5 @@
 package dev.parvi.runtime.outputs;
 
-import dev.parvi.persistence.EventStore;
 import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.entity.EntityClient;
@@ -8,6 +7,7 @@ import dev.parvi.entity.EntityType;
 import dev.parvi.entity.EventConsumer;
 import dev.parvi.http.ExternalMessages;
 import dev.parvi.http.exchange.HttpSettings;
+import dev.parvi.persistence.EventStore;
 import dev.parvi.protobuf.StoreRole;
 import dev.parvi.runtime.code.Connector;
 import java.net.http.HttpClient;

@@ -71,7 +71,10 @@ record PortRisks(NodeSettings node, HttpSettings http, Hosting hosting, List<Ent
         if (isOnNetwork && !isOpen && node.managementTls().folder().isEmpty())
             risks.addChecks(withoutTls("management", "parvi.node.management"));
         risks.addChecks(
-                node.peerTls() == null && !(OpenPortSettings.isLoopback(node.host()) && OpenPortSettings.isLoopback(node.bound().host()))
+                node.peerTls() == null
+                                && !(OpenPortSettings.isLoopback(node.host())
+                                        && OpenPortSettings.isLoopback(
+                                                node.bound().host()))
                         ? RiskKind.OPEN_CLUSTER_PORT.found(
                                 "the cluster port has no TLS: everybody who reaches it may act as a node",
                                 "Set parvi.node.tls.folder, or accept this risk if a network policy closes the port.")

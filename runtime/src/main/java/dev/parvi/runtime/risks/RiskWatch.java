@@ -1,6 +1,5 @@
 package dev.parvi.runtime.risks;
 
-import java.util.function.Function;
 import dev.parvi.core.removal.Copies;
 import dev.parvi.core.store.StoreAdapter;
 import dev.parvi.entity.EntityType;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Runs the tests, for the management port and regularly for the metric. A test that hangs keeps one thread, and is not started again. Thread-safe. */
 public final class RiskWatch {
@@ -33,8 +33,9 @@ public final class RiskWatch {
     private static final Duration LOCAL_MAX = Duration.ofMillis(1_500);
 
     private static final Duration STORE_MAX = Duration.ofSeconds(10);
-    private static final Risk NO_ANSWER = RiskKind.UNCHECKED.found("the store did not answer", "Ask again when it does.");
-private static final Executor THREADS =
+    private static final Risk NO_ANSWER =
+            RiskKind.UNCHECKED.found("the store did not answer", "Ask again when it does.");
+    private static final Executor THREADS =
             work -> Daemons.of("parvi-risks", work).start();
 
     private final RiskSettings settings;
@@ -43,7 +44,7 @@ private static final Executor THREADS =
     private final RecentResult<List<Risk>> ofStore;
     private final Explainer explainer;
     private volatile RiskReport latest = RiskReport.getDefaultInstance();
-private List<Risk> lastOfStore = List.of();
+    private List<Risk> lastOfStore = List.of();
 
     /** Starts to answer the questions of other nodes. */
     public RiskWatch(
@@ -52,12 +53,13 @@ private List<Risk> lastOfStore = List.of();
             HttpSettings http,
             RiskSettings settings,
             List<EntityType<?, ?>> types,
-            ConsumerAdmin consumers, Function<EventStore, List<Risk>> ofConnectors) {
+            ConsumerAdmin consumers,
+            Function<EventStore, List<Risk>> ofConnectors) {
         this.settings = settings;
         this.local = new LocalRisks(node, http, settings, types);
         this.ofNode = new RecentResult<>(() -> CompletableFuture.supplyAsync(local::all, THREADS));
-        this.ofStore =
-                new RecentResult<>(() -> CompletableFuture.supplyAsync(() -> test(node.store(), consumers, ofConnectors), THREADS));
+        this.ofStore = new RecentResult<>(
+                () -> CompletableFuture.supplyAsync(() -> test(node.store(), consumers, ofConnectors), THREADS));
         this.explainer = node.entities().explainer(self, this::ofThisNode);
     }
 
@@ -65,14 +67,21 @@ private List<Risk> lastOfStore = List.of();
         return explainer;
     }
 
-    private static List<Risk> test(EventStore store, ConsumerAdmin consumers, Function<EventStore, List<Risk>> ofConnectors) { var risks = new ArrayList<>(store.risks());
-try { risks.addAll(ofStoredData(store, consumers)); risks.addAll(ofConnectors.apply(store)); }
-catch (RuntimeException failure) {
-// The store's own risks may have the reason.
-risks.add(NO_ANSWER); }
-return risks; }
+    private static List<Risk> test(
+            EventStore store, ConsumerAdmin consumers, Function<EventStore, List<Risk>> ofConnectors) {
+        var risks = new ArrayList<>(store.risks());
+        try {
+            risks.addAll(ofStoredData(store, consumers));
+            risks.addAll(ofConnectors.apply(store));
+        } catch (RuntimeException failure) {
+            // The store's own risks may have the reason.
+            risks.add(NO_ANSWER);
+        }
+        return risks;
+    }
 
-private static List<Risk> ofStoredData(EventStore store, ConsumerAdmin consumers) { var risks = new ArrayList<Risk>();
+    private static List<Risk> ofStoredData(EventStore store, ConsumerAdmin consumers) {
+        var risks = new ArrayList<Risk>();
         risks.addAll(ClusterRisks.ofCopies(Copies.read(new StoreAdapter(store)).join(), System.currentTimeMillis()));
         for (var absent : consumers.absent())
             risks.add(RiskKind.ABSENT_CONSUMERS.found(
@@ -110,14 +119,17 @@ private static List<Risk> ofStoredData(EventStore store, ConsumerAdmin consumers
     }
 
     /** Operators wait until a risk is gone, so it stays while the store cannot be tested. */
-private synchronized List<Risk> withEarlier(List<Risk> found) {
-var names = found.stream().map(Risk::getName).toList();
-var all = new ArrayList<>(found);
-if (found.contains(NO_ANSWER)) for (var earlier : lastOfStore) if (!earlier.getRemedy().isEmpty() && !names.contains(earlier.getName())) all.add(earlier);
-lastOfStore = all;
-return all; }
+    private synchronized List<Risk> withEarlier(List<Risk> found) {
+        var names = found.stream().map(Risk::getName).toList();
+        var all = new ArrayList<>(found);
+        if (found.contains(NO_ANSWER))
+            for (var earlier : lastOfStore)
+                if (!earlier.getRemedy().isEmpty() && !names.contains(earlier.getName())) all.add(earlier);
+        lastOfStore = all;
+        return all;
+    }
 
-/** Returns the risks of the last test that are not accepted. */
+    /** Returns the risks of the last test that are not accepted. */
     public List<Risk> open() {
         return latest.getChecksList().stream()
                 .filter(risk -> !risk.getRemedy().isEmpty() && !risk.getAccepted())

@@ -1,7 +1,7 @@
 package dev.parvi.testkit.simulation;
 
-import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.delivery.DeliveryContext;
+import dev.parvi.core.process.ProcessWorker;
 import dev.parvi.core.timers.CronTimes;
 import dev.parvi.core.timers.Schedule;
 import dev.parvi.entity.EntityCommand;
@@ -75,7 +75,8 @@ final class TimerChecks {
         var names = changes.stream().map(Schedule.Change::name).collect(Collectors.toSet());
         var earlier = changed.putIfAbsent(event, names);
         if (mayDiffer && earlier != null && !earlier.equals(names)) exempt(event.entity());
-        // The worker of a process sets no timer for a wait that has ended since. The earlier timer names its turn, and has no effect.
+        // The worker of a process sets no timer for a wait that has ended since. The earlier timer names its turn, and
+        // has no effect.
         if (earlier != null && ProcessWorker.isNameOf(event.consumer(), Disk.typeOf(event.entity())))
             changed.put(event, earlier.stream().filter(names::contains).collect(Collectors.toSet()));
         if (earlier != null) return;

@@ -13,18 +13,26 @@ public final class AddressSockets extends SocketFactory {
     private final int number;
 
     /** @param number counts through the addresses of each name, again and again */
-    public AddressSockets(String number) { this.number = Integer.parseInt(number); }
+    public AddressSockets(String number) {
+        this.number = Integer.parseInt(number);
+    }
 
     /** Returns 1 for an unknown name, which the driver then reports. */
     static int countAddresses(String host) {
-        try { return InetAddress.getAllByName(host).length; } catch (UnknownHostException unknown) { return 1; }
+        try {
+            return InetAddress.getAllByName(host).length;
+        } catch (UnknownHostException unknown) {
+            return 1;
+        }
     }
 
     @Override
     public Socket createSocket() {
         return new Socket() {
             @Override
-            public void connect(SocketAddress first, int timeoutMillis) throws IOException { super.connect(chosen((InetSocketAddress) first), timeoutMillis); }
+            public void connect(SocketAddress first, int timeoutMillis) throws IOException {
+                super.connect(chosen((InetSocketAddress) first), timeoutMillis);
+            }
         };
     }
 
@@ -36,14 +44,22 @@ public final class AddressSockets extends SocketFactory {
     }
 
     @Override
-    public Socket createSocket(String host, int port) throws IOException { return getDefault().createSocket(host, port); }
+    public Socket createSocket(String host, int port) throws IOException {
+        return getDefault().createSocket(host, port);
+    }
 
     @Override
-    public Socket createSocket(InetAddress host, int port) throws IOException { return getDefault().createSocket(host, port); }
+    public Socket createSocket(InetAddress host, int port) throws IOException {
+        return getDefault().createSocket(host, port);
+    }
 
     @Override
-    public Socket createSocket(String host, int port, InetAddress local, int localPort) throws IOException { return getDefault().createSocket(host, port, local, localPort); }
+    public Socket createSocket(String host, int port, InetAddress local, int localPort) throws IOException {
+        return getDefault().createSocket(host, port, local, localPort);
+    }
 
     @Override
-    public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) throws IOException { return getDefault().createSocket(host, port, local, localPort); }
+    public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) throws IOException {
+        return getDefault().createSocket(host, port, local, localPort);
+    }
 }

@@ -1,7 +1,5 @@
 package dev.parvi.persistence.postgres;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.Objects;
 import dev.parvi.entity.text.SavedText;
 import dev.parvi.persistence.postgres.PostgresUrl.Server;
 import java.io.IOException;
@@ -12,9 +10,11 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -30,10 +30,10 @@ final class PostgresConnections {
     /** The SQL state for callers while the server is unavailable. */
     private static final String CANNOT_CONNECT = "08001";
 
-/** The SQL state of a server that is starting or stopping. */
-private static final String NOT_ACCEPTING = "57P03";
+    /** The SQL state of a server that is starting or stopping. */
+    private static final String NOT_ACCEPTING = "57P03";
 
-private static final String STANDBY = "the server is a standby and accepts no writes: use the primary";
+    private static final String STANDBY = "the server is a standby and accepts no writes: use the primary";
 
     /** Changes of a large table take long, whatever the role's limits are. Older servers lack some of these settings. */
     private static final String WITHOUT_TIME_LIMITS =
@@ -54,9 +54,8 @@ private static final String STANDBY = "the server is a standby and accepts no wr
     private final AtomicLong server = new AtomicLong();
     private final AtomicLong serverChanges = new AtomicLong();
 
-/** Which address of a name is tried first. */
-private final AtomicInteger address = new AtomicInteger();
-
+    /** Which address of a name is tried first. */
+    private final AtomicInteger address = new AtomicInteger();
 
     PostgresConnections(PostgresUrl url, PostgresSettings settings) {
         this.url = url;
@@ -176,32 +175,42 @@ private final AtomicInteger address = new AtomicInteger();
     }
 
     /** Tries the addresses of the names in turn, until a server answers. */
-private Connection atAnyAddress(PGSimpleDataSource source) throws SQLException {
-var count = url.servers().stream().mapToInt(each -> AddressSockets.countAddresses(each.host())).max().orElse(1);
-var first = address.get();
-SQLException unreachable = null;
-source.setSocketFactory(AddressSockets.class.getName());
-for (var number = first; number < first + count; number++) {
-source.setSocketFactoryArg(Integer.toString(number));
-try {
-var connection = source.getConnection(source.getUser(), source.getPassword());
-if (count > 1) requirePrimary(connection);
-address.set(number % count);
-return connection;
-} catch (SQLException failure) {
-if (!CANNOT_CONNECT.equals(failure.getSQLState()) && !NOT_ACCEPTING.equals(failure.getSQLState())) throw failure;
-if (unreachable == null || NOT_ACCEPTING.equals(failure.getSQLState())) unreachable = failure;
-}}
-throw Objects.requireNonNull(unreachable);
-}
+    private Connection atAnyAddress(PGSimpleDataSource source) throws SQLException {
+        var count = url.servers().stream()
+                .mapToInt(each -> AddressSockets.countAddresses(each.host()))
+                .max()
+                .orElse(1);
+        var first = address.get();
+        SQLException unreachable = null;
+        source.setSocketFactory(AddressSockets.class.getName());
+        for (var number = first; number < first + count; number++) {
+            source.setSocketFactoryArg(Integer.toString(number));
+            try {
+                var connection = source.getConnection(source.getUser(), source.getPassword());
+                if (count > 1) requirePrimary(connection);
+                address.set(number % count);
+                return connection;
+            } catch (SQLException failure) {
+                if (!CANNOT_CONNECT.equals(failure.getSQLState()) && !NOT_ACCEPTING.equals(failure.getSQLState()))
+                    throw failure;
+                if (unreachable == null || NOT_ACCEPTING.equals(failure.getSQLState())) unreachable = failure;
+            }
+        }
+        throw Objects.requireNonNull(unreachable);
+    }
 
-/** Closes a connection to a standby. */
-private static void requirePrimary(Connection connection) throws SQLException {
-try (var query = connection.prepareStatement("SELECT 1 WHERE pg_is_in_recovery()"); var standby = query.executeQuery()) {
-if (standby.next()) throw new SQLException(STANDBY, NOT_ACCEPTING);
-} catch (SQLException failure) { connection.abort(Runnable::run); throw failure; } }
+    /** Closes a connection to a standby. */
+    private static void requirePrimary(Connection connection) throws SQLException {
+        try (var query = connection.prepareStatement("SELECT 1 WHERE pg_is_in_recovery()");
+                var standby = query.executeQuery()) {
+            if (standby.next()) throw new SQLException(STANDBY, NOT_ACCEPTING);
+        } catch (SQLException failure) {
+            connection.abort(Runnable::run);
+            throw failure;
+        }
+    }
 
-private Session open(boolean readOnly) throws SQLException {
+    private Session open(boolean readOnly) throws SQLException {
         enter();
         @Nullable SQLException failed = null;
         try {
@@ -226,8 +235,8 @@ private Session open(boolean readOnly) throws SQLException {
             if (before != 0 && before != session.server) serverChanges.incrementAndGet();
             return session;
         } catch (SQLException | RuntimeException | Error failure) {
-// This address may lead to a server that was made read-only.
-address.incrementAndGet();
+            // This address may lead to a server that was made read-only.
+            address.incrementAndGet();
             connection.abort(Runnable::run);
             throw failure;
         }
@@ -350,9 +359,7 @@ address.incrementAndGet();
                 throws SQLException {
             if (version < VERSION_MIN)
                 throw new SQLException("the server is older than PostgreSQL 13, which the store needs", CANNOT_CONNECT);
-            if (standby)
-                throw new SQLException(
-                        STANDBY, CANNOT_CONNECT);
+            if (standby) throw new SQLException(STANDBY, CANNOT_CONNECT);
             if (!syncs && !settings.allowUnsafeServer())
                 throw new SQLException(
                         "the server runs with fsync=off and loses acknowledged events in a crash: set fsync=on"

@@ -1,7 +1,5 @@
 package dev.parvi.persistence.s3;
 
-import software.amazon.awssdk.profiles.ProfileFileSupplier;
-
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +12,7 @@ import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvide
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
+import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /**
@@ -32,7 +31,12 @@ final class CredentialSources implements AwsCredentialsProvider, AutoCloseable {
         sources.put("the system properties", SystemPropertyCredentialsProvider.create());
         sources.put("the variables", EnvironmentVariableCredentialsProvider.create());
         sources.put("the role of the service account", WebIdentityTokenFileCredentialsProvider.create());
-        sources.put("the profile", ProfileCredentialsProvider.builder().profileFile(ProfileFileSupplier.defaultSupplier()).build()); sources.put(
+        sources.put(
+                "the profile",
+                ProfileCredentialsProvider.builder()
+                        .profileFile(ProfileFileSupplier.defaultSupplier())
+                        .build());
+        sources.put(
                 "the role of the container",
                 ContainerCredentialsProvider.builder().build());
         sources.put("the role of the machine", InstanceProfileCredentialsProvider.create());

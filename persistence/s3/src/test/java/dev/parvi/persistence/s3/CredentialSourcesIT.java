@@ -86,17 +86,19 @@ final class CredentialSourcesIT {
     }
 
     @Test
-void a_new_key_in_the_file_of_credentials_is_used() throws IOException {
-var file = folder.resolve("aws.sharedCredentialsFile");
-Files.writeString(file, "[default]\naws_access_key_id = old\naws_secret_access_key = s\n");
-try (var sources = new CredentialSources()) {
-assertThat(sources.resolveCredentials().accessKeyId()).isEqualTo("old");
-await().atMost(Duration.ofMinutes(1)).until(() -> {
-Files.writeString(file, "[default]\naws_access_key_id = new\naws_secret_access_key = s\n");
-return sources.resolveCredentials().accessKeyId().equals("new"); });
-}}
+    void a_new_key_in_the_file_of_credentials_is_used() throws IOException {
+        var file = folder.resolve("aws.sharedCredentialsFile");
+        Files.writeString(file, "[default]\naws_access_key_id = old\naws_secret_access_key = s\n");
+        try (var sources = new CredentialSources()) {
+            assertThat(sources.resolveCredentials().accessKeyId()).isEqualTo("old");
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                Files.writeString(file, "[default]\naws_access_key_id = new\naws_secret_access_key = s\n");
+                return sources.resolveCredentials().accessKeyId().equals("new");
+            });
+        }
+    }
 
-@Test
+    @Test
     void sources_that_are_not_set_up_are_no_failures() {
         try (var sources = new CredentialSources()) {
             assertThatThrownBy(sources::resolveCredentials).isInstanceOf(CredentialSources.Missing.class);

@@ -56,17 +56,27 @@ class StoreRoleIT {
     }
 
     @Test
-void a_node_that_expects_a_restored_store_refuses_an_empty_one_and_any_other() throws Exception {
-var expected = "--set=parvi.node.restored-store=" + url(folder);
-var used = "--store=" + url(folder);
-try (var store = open(folder)) {
-try (var node = RunningNode.start(folder, used, expected)) { assertRefused(node, "no restore has filled it"); }
-StoredRole.read(store).join().replace(store, StoreRole.newBuilder().setGeneration(7).build()).join();
-try (var node = RunningNode.start(folder, used, expected + "2")) { assertRefused(node, "but this node uses sqlite:"); }
-try (var node = RunningNode.start(folder, used, expected)) { awaitOutput(node, "Ready at"); }
-} }
+    void a_node_that_expects_a_restored_store_refuses_an_empty_one_and_any_other() throws Exception {
+        var expected = "--set=parvi.node.restored-store=" + url(folder);
+        var used = "--store=" + url(folder);
+        try (var store = open(folder)) {
+            try (var node = RunningNode.start(folder, used, expected)) {
+                assertRefused(node, "no restore has filled it");
+            }
+            StoredRole.read(store)
+                    .join()
+                    .replace(store, StoreRole.newBuilder().setGeneration(7).build())
+                    .join();
+            try (var node = RunningNode.start(folder, used, expected + "2")) {
+                assertRefused(node, "but this node uses sqlite:");
+            }
+            try (var node = RunningNode.start(folder, used, expected)) {
+                awaitOutput(node, "Ready at");
+            }
+        }
+    }
 
-@Test
+    @Test
     void a_node_waits_for_an_import_and_refuses_the_store_if_that_ends_unfinished() throws Exception {
         try (var store = open(folder);
                 var importing = SoleWriter.of(store)) {

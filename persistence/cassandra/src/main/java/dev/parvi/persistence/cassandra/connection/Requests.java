@@ -1,7 +1,7 @@
 package dev.parvi.persistence.cassandra.connection;
 
-import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.NoNodeAvailableException;
@@ -107,10 +107,12 @@ public final class Requests implements AutoCloseable {
     }
 
     /** Sends a write, and returns whether all replicas have confirmed it. A replica that is down does not open the circuit breaker. */
-public CompletableFuture<Boolean> reachesAllReplicas(Statement<?> write) {
-return quorums.execute(write.setConsistencyLevel(ConsistencyLevel.ALL), false).handle((done, failure) -> failure == null); }
+    public CompletableFuture<Boolean> reachesAllReplicas(Statement<?> write) {
+        return quorums.execute(write.setConsistencyLevel(ConsistencyLevel.ALL), false)
+                .handle((done, failure) -> failure == null);
+    }
 
-/** Sends a conditional write, and returns whether it was applied. The read must select the columns of its condition. */
+    /** Sends a conditional write, and returns whether it was applied. The read must select the columns of its condition. */
     public CompletableFuture<Boolean> sendIf(Statement<?> read, Statement<?> write) {
         var sent = quorums.suffice() ? send(write) : send(read).thenCompose(repaired -> send(write));
         return sent.thenApply(Requests::isApplied);

@@ -1,7 +1,7 @@
 package dev.parvi.persistence.cassandra.connection;
 
-import java.time.Duration;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import java.time.Duration;
 
 /**
  * Keeps the tombstones of tables whose rows are only candidates from stopping reads. Cassandra aborts a read that meets more than {@code
@@ -17,9 +17,9 @@ public final class Tombstones {
     private static final int PAST_SECONDS = 1_500_000_000;
 
     /** Cassandra's default for {@code gc_grace_seconds}, which the events have. */
-private static final Duration UNTIL_REPAIR = Duration.ofDays(10);
+    private static final Duration UNTIL_REPAIR = Duration.ofDays(10);
 
-private Tombstones() {}
+    private Tombstones() {}
 
     /** Returns a read for which each replica drops its tombstones before it counts them. The replica still has to skip them. */
     public static BoundStatement uncounted(BoundStatement read) {
@@ -31,7 +31,9 @@ private Tombstones() {}
         return deletion.setNowInSeconds(PAST_SECONDS);
     }
 
-/** Returns a deletion whose tombstone waits for the next repair, whatever the table's {@code gc_grace_seconds} are. */
-public static BoundStatement lasting(BoundStatement deletion, long nowMillis) {
-return deletion.setNowInSeconds((int) Math.min(FUTURE_SECONDS - 1L, UNTIL_REPAIR.plusMillis(nowMillis).toSeconds())); }
+    /** Returns a deletion whose tombstone waits for the next repair, whatever the table's {@code gc_grace_seconds} are. */
+    public static BoundStatement lasting(BoundStatement deletion, long nowMillis) {
+        return deletion.setNowInSeconds((int)
+                Math.min(FUTURE_SECONDS - 1L, UNTIL_REPAIR.plusMillis(nowMillis).toSeconds()));
+    }
 }

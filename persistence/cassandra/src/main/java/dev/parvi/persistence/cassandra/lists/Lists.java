@@ -1,7 +1,5 @@
 package dev.parvi.persistence.cassandra.lists;
 
-import dev.parvi.persistence.StoredEvents;
-import dev.parvi.persistence.cassandra.connection.Tombstones;
 import dev.parvi.core.lists.IndexTotals;
 import dev.parvi.core.lists.ListEntry;
 import dev.parvi.core.lists.ListRange;
@@ -17,10 +15,12 @@ import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.EventStore.LostCursor;
 import dev.parvi.persistence.ListMerge.Position;
 import dev.parvi.persistence.ListStore;
+import dev.parvi.persistence.StoredEvents;
 import dev.parvi.persistence.cassandra.connection.CassandraSettings;
 import dev.parvi.persistence.cassandra.connection.Clocks;
 import dev.parvi.persistence.cassandra.connection.Requests;
 import dev.parvi.persistence.cassandra.connection.Requests.RequestFailure;
+import dev.parvi.persistence.cassandra.connection.Tombstones;
 import dev.parvi.persistence.cassandra.history.CassandraAppends;
 import dev.parvi.persistence.cassandra.history.ConditionalWrites;
 import dev.parvi.persistence.cassandra.history.Histories;
@@ -65,7 +65,7 @@ public final class Lists implements ListStore {
     private final CassandraAppends appends;
     private final ListVersions versions;
     private final ListSlices slices;
-private final ListSweep sweep;
+    private final ListSweep sweep;
     private final LongSupplier millis;
     private final WritePermit permit;
     private final LongTotals totals = new LongTotals();
@@ -88,7 +88,12 @@ private final ListSweep sweep;
         this.versions = new ListVersions(requests, cql, conditionalWrites, histories, settings.liveEntitiesMax());
         this.slices = new ListSlices(requests, cql, clocks, settings.indexGrowth(), excludeEarlierReleases);
         this.millis = clocks.millis();
-this.sweep = new ListSweep(requests, cql, slices, (entity, entry) -> versions.forList(entity).thenCompose(newest -> removeIfObsolete(entity, entry, newest)));
+        this.sweep = new ListSweep(
+                requests,
+                cql,
+                slices,
+                (entity, entry) ->
+                        versions.forList(entity).thenCompose(newest -> removeIfObsolete(entity, entry, newest)));
     }
 
     /** Executes an append like {@link CassandraAppends}. Appends of one entity must not run concurrently. */
@@ -113,23 +118,32 @@ this.sweep = new ListSweep(requests, cql, slices, (entity, entry) -> versions.fo
     }
 
     private void onAppended(Append append, Newest before, Version next) {
-var entity = append.entity();
-versions.onAppended(entity, next);
-var erased = StoredEvents.forgets(append) ? erase(entity, before.versions(), next) : Futures.done();
-var unused = ignoringFailure(entity, erased.thenCompose(done -> retire(entity, before.versions(), before.counting(), next)));
-}
+        var entity = append.entity();
+        versions.onAppended(entity, next);
+        var erased = StoredEvents.forgets(append) ? erase(entity, before.versions(), next) : Futures.done();
+        var unused = ignoringFailure(
+                entity, erased.thenCompose(done -> retire(entity, before.versions(), before.counting(), next)));
+    }
 
-/** A repair would bring an entry back from a replica that has missed its deletion, so the tombstone then has to last. */
-private CompletableFuture<Void> erase(String entity, List<Version> obsolete, Version counting) {
-return all(entriesOnlyIn(obsolete, counting).map(entry -> slices.recent(entry.index()).thenCompose(width -> all(width.possibleSlicesOf(entity).map(slice -> {
-var deletion = cql.remove(entity, entry, slice, counting.time());
-return requests.reachesAllReplicas(deletion).thenCompose(hasReachedAll -> hasReachedAll ? CompletableFuture.completedFuture(null) : requests.send(Tombstones.lasting(deletion, millis.getAsLong())));
-})))));
-}
+    /** A repair would bring an entry back from a replica that has missed its deletion, so the tombstone then has to last. */
+    private CompletableFuture<Void> erase(String entity, List<Version> obsolete, Version counting) {
+        return all(entriesOnlyIn(obsolete, counting)
+                .map(entry -> slices.recent(entry.index())
+                        .thenCompose(width -> all(width.possibleSlicesOf(entity).map(slice -> {
+                            var deletion = cql.remove(entity, entry, slice, counting.time());
+                            return requests.reachesAllReplicas(deletion)
+                                    .thenCompose(hasReachedAll -> hasReachedAll
+                                            ? CompletableFuture.completedFuture(null)
+                                            : requests.send(Tombstones.lasting(deletion, millis.getAsLong())));
+                        })))));
+    }
 
-private static Stream<ListEntry> entriesOnlyIn(List<Version> obsolete, Version counting) {
-return obsolete.stream().flatMap(version -> version.entries().stream()).filter(entry -> !counting.entries().contains(entry)).distinct();
-}
+    private static Stream<ListEntry> entriesOnlyIn(List<Version> obsolete, Version counting) {
+        return obsolete.stream()
+                .flatMap(version -> version.entries().stream())
+                .filter(entry -> !counting.entries().contains(entry))
+                .distinct();
+    }
 
     private CompletableFuture<?> addEntries(String entity, Version version) {
         return all(version.entries().stream()
@@ -199,9 +213,11 @@ return obsolete.stream().flatMap(version -> version.entries().stream()).filter(e
     }
 
     private CompletableFuture<?> purge(String entity, List<Version> obsolete, Version counting) {
-return erase(entity, obsolete, counting).thenCompose(erased -> retire(entity, obsolete, Optional.empty(), counting)); }
+        return erase(entity, obsolete, counting)
+                .thenCompose(erased -> retire(entity, obsolete, Optional.empty(), counting));
+    }
 
-/** The versions of deleted events were purged with them. */
+    /** The versions of deleted events were purged with them. */
     private CompletableFuture<Void> purgeBefore(EntityExtent extent, long revision, Version counting) {
         if (revision <= extent.deleted() + 1) return CompletableFuture.completedFuture(null);
         var entity = extent.entity();
@@ -256,10 +272,13 @@ return erase(entity, obsolete, counting).thenCompose(erased -> retire(entity, ob
 
     @Override
     public void grow(long index) {
-        slices.grow(index); }
+        slices.grow(index);
+    }
 
-@Override
-public void sweep(long index) { sweep.advance(index); }
+    @Override
+    public void sweep(long index) {
+        sweep.advance(index);
+    }
 
     @Override
     public CompletableFuture<IndexTotals> totals(long index, TotalsPlan plan) {

@@ -37,7 +37,7 @@ public final class CompleteReads implements OverlappingQuorums {
     private final Clocks clocks;
     private final Map<Node, SingleFlight<RingSource.View>> views = new ConcurrentHashMap<>();
     private final Map<Node, SingleFlight<String>> replications = new ConcurrentHashMap<>();
-private final SingleFlight<Boolean> otherServers;
+    private final SingleFlight<Boolean> otherServers;
 
     /** What a quorum's answer is worth. */
     private enum Answer {
@@ -54,7 +54,7 @@ private final SingleFlight<Boolean> otherServers;
         this.watch = watch;
         this.host = host;
         this.clocks = host.clocks();
-this.otherServers = new SingleFlight<>(this::areOtherServersUp, host.timer());
+        this.otherServers = new SingleFlight<>(this::areOtherServersUp, host.timer());
     }
 
     @Override
@@ -157,13 +157,20 @@ this.otherServers = new SingleFlight<>(this::areOtherServersUp, host.timer());
     private CompletableFuture<AsyncResultSet> fromAllIfAvailable(Statement<?> read, AsyncResultSet rows) {
         return send(read.setConsistencyLevel(ConsistencyLevel.ALL)
                         .setNode(rows.getExecutionInfo().getCoordinator()))
-                .exceptionallyCompose(failure -> isUnavailable(failure) ? otherServers.ask().thenCompose(areUp -> areUp ? CompletableFuture.completedFuture(rows) : fromAll(read)) : CompletableFuture.failedFuture(failure)); }
+                .exceptionallyCompose(failure -> isUnavailable(failure)
+                        ? otherServers
+                                .ask()
+                                .thenCompose(areUp -> areUp ? CompletableFuture.completedFuture(rows) : fromAll(read))
+                        : CompletableFuture.failedFuture(failure));
+    }
 
-/** Leaves out the silent server, which would delay each read if it is frozen. */
-private CompletableFuture<Boolean> areOtherServersUp() {
-var known = Objects.requireNonNull(watch.last());
-return watch.source().identities(known::hasAnswered).thenApply(up -> known.record().isRepaired() && up.size() >= known.localServers() - 1);
-}
+    /** Leaves out the silent server, which would delay each read if it is frozen. */
+    private CompletableFuture<Boolean> areOtherServersUp() {
+        var known = Objects.requireNonNull(watch.last());
+        return watch.source()
+                .identities(known::hasAnswered)
+                .thenApply(up -> known.record().isRepaired() && up.size() >= known.localServers() - 1);
+    }
 
     private CompletableFuture<AsyncResultSet> fromAll(Statement<?> read) {
         return send(read.setConsistencyLevel(ConsistencyLevel.ALL))

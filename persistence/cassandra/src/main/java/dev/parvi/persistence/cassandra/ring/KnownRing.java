@@ -21,7 +21,7 @@ final class KnownRing {
     private final Moment begun;
     private final Map<UUID, Moment> answers;
     private final int replicas;
-private final int localServers;
+    private final int localServers;
     private final boolean isDisputed;
 
     /** Null if a server has never answered. */
@@ -29,9 +29,11 @@ private final int localServers;
 
     /**
      * @param answers when each server has last shown that it is the same
-     * 
+     *
      */
-    KnownRing(RingRecord record, Moment begun, Map<UUID, Moment> answers, RingViews views) { this.isDisputed = !views.others().isEmpty(); this.localServers = views.common().news().size();
+    KnownRing(RingRecord record, Moment begun, Map<UUID, Moment> answers, RingViews views) {
+        this.isDisputed = !views.others().isEmpty();
+        this.localServers = views.common().news().size();
         this.record = record;
         this.begun = begun;
         this.answers = Map.copyOf(answers);
@@ -59,13 +61,17 @@ private final int localServers;
     }
 
     /** Returns the number of servers in this datacenter. */
-int localServers() { return localServers; }
+    int localServers() {
+        return localServers;
+    }
 
-/** Returns whether this server has answered the look. */
-boolean hasAnswered(UUID server) { return begun.equals(answers.get(server)); }
+    /** Returns whether this server has answered the look. */
+    boolean hasAnswered(UUID server) {
+        return begun.equals(answers.get(server));
+    }
 
-/** Returns whether some servers see another ring. */
-boolean isDisputed() {
+    /** Returns whether some servers see another ring. */
+    boolean isDisputed() {
         return isDisputed;
     }
 

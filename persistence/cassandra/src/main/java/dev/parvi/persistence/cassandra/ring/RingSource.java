@@ -1,12 +1,12 @@
 package dev.parvi.persistence.cassandra.ring;
 
-import java.util.function.Predicate;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** What the servers say about their ring. The simulation replaces it. Times are milliseconds on the clocks of servers. */
 public interface RingSource {

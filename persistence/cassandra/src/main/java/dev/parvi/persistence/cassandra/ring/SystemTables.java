@@ -1,7 +1,5 @@
 package dev.parvi.persistence.cassandra.ring;
 
-import java.util.function.Predicate;
-import java.util.UUID;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
@@ -24,7 +22,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reads the ring from the system tables of single servers. Every role may read those on which safety depends. */
@@ -59,10 +59,12 @@ public final class SystemTables implements RingSource {
         var query = SimpleStatement.newInstance(
                         "SELECT host_id, WRITETIME(host_id) FROM system.local WHERE key = 'local'")
                 .setTimeout(IDENTITY_TIMEOUT)
-// A guardrail against large pages must not look like a silent server.
-.setPageSize(2);
+                // A guardrail against large pages must not look like a silent server.
+                .setPageSize(2);
         return Requests.forEach(
-                        localServers().filter(server -> server.getHostId() != null && isAsked.test(server.getHostId())).toList(),
+                        localServers()
+                                .filter(server -> server.getHostId() != null && isAsked.test(server.getHostId()))
+                                .toList(),
                         server -> ask(server, query)
                                 .handle((rows, failure) -> failure != null
                                         ? Stream.<Identity>empty()

@@ -138,9 +138,11 @@ final class OpenTimes {
             return new Place(timer.timeMillis(), timer.entity(), timer.name());
         }
 
-        static Place behind(Timer timer) { return new Place(timer.timeMillis(), timer.entity(), timer.name() + '\0'); }
+        static Place behind(Timer timer) {
+            return new Place(timer.timeMillis(), timer.entity(), timer.name() + '\0');
+        }
 
-/** Returns this place, or the one before all rows of this time if that is earlier. */
+        /** Returns this place, or the one before all rows of this time if that is earlier. */
         Place orBefore(long otherMillis) {
             return otherMillis <= millis ? before(otherMillis) : this;
         }

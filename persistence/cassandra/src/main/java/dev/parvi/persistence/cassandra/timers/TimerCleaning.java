@@ -1,14 +1,14 @@
 package dev.parvi.persistence.cassandra.timers;
 
-import java.util.concurrent.ConcurrentHashMap;
 import dev.parvi.entity.util.Failures;
+import dev.parvi.persistence.cassandra.connection.StoreHost;
+import dev.parvi.persistence.cassandra.timers.OpenTimes.Place;
+import dev.parvi.persistence.cassandra.timers.TimerReads.Purpose;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import dev.parvi.persistence.cassandra.timers.OpenTimes.Place;
-import java.util.Set;
-import dev.parvi.persistence.cassandra.connection.StoreHost;
-import dev.parvi.persistence.cassandra.timers.TimerReads.Purpose;
 
 /**
  * Deletes outdated rows by time before they are due. They remain from earlier releases, from failed changes, and from timers that were cancelled
@@ -17,7 +17,7 @@ import dev.parvi.persistence.cassandra.timers.TimerReads.Purpose;
 final class TimerCleaning {
     private static final Logger LOG = LoggerFactory.getLogger(TimerCleaning.class);
     private static final int PAGE = 100;
-private static final int CURRENT_MAX = 5_000;
+    private static final int CURRENT_MAX = 5_000;
     private static final long PAUSE_MILLIS = 200;
 
     private final TimerReads reads;
@@ -25,7 +25,10 @@ private static final int CURRENT_MAX = 5_000;
     private final Map<String, Place> places = new ConcurrentHashMap<>();
     private final Set<String> running = ConcurrentHashMap.newKeySet();
 
-    TimerCleaning(TimerReads reads, StoreHost host) { this.reads = reads; this.host = host; }
+    TimerCleaning(TimerReads reads, StoreHost host) {
+        this.reads = reads;
+        this.host = host;
+    }
 
     /** Starts a round among the rows after this time, unless one is running. */
     void start(String owner, long nowMillis) {
@@ -35,18 +38,25 @@ private static final int CURRENT_MAX = 5_000;
     }
 
     private void clean(String owner, Place from, int passed) {
-        var unused = host.after(PAUSE_MILLIS).thenCompose(over -> reads.byTime(owner, from, Long.MAX_VALUE, PAGE, Purpose.CLEANING)).whenComplete((page, failure) -> {
-            if (failure != null) {
-                if (!host.isClosed()) LOG.info("The rows of cancelled timers of {} will be deleted later: {}", owner, Failures.cause(failure).toString());
-            } else if (page.end() == null) places.remove(owner);
-            else {
-                var next = Place.behind(page.end());
-                places.put(owner, next);
-                if (passed < CURRENT_MAX) { clean(owner, next, passed + page.timers().size());
-                    return;
-                }
-            }
-            running.remove(owner);
-        });
+        var unused = host.after(PAUSE_MILLIS)
+                .thenCompose(over -> reads.byTime(owner, from, Long.MAX_VALUE, PAGE, Purpose.CLEANING))
+                .whenComplete((page, failure) -> {
+                    if (failure != null) {
+                        if (!host.isClosed())
+                            LOG.info(
+                                    "The rows of cancelled timers of {} will be deleted later: {}",
+                                    owner,
+                                    Failures.cause(failure).toString());
+                    } else if (page.end() == null) places.remove(owner);
+                    else {
+                        var next = Place.behind(page.end());
+                        places.put(owner, next);
+                        if (passed < CURRENT_MAX) {
+                            clean(owner, next, passed + page.timers().size());
+                            return;
+                        }
+                    }
+                    running.remove(owner);
+                });
     }
 }

@@ -1,26 +1,17 @@
 package dev.parvi.persistence.cassandra.timers;
 
-import dev.parvi.entity.util.Futures;
-import java.util.stream.Collectors;
-import dev.parvi.core.timers.Schedule.Excerpt;
-import dev.parvi.persistence.cassandra.timers.TimerReads.Purpose;
-
-import com.datastax.oss.driver.api.core.DriverTimeoutException;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
-import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
-import com.datastax.oss.driver.api.core.servererrors.ReadTimeoutException;
-import com.google.protobuf.ByteString;
-import dev.parvi.entity.util.Failures;
+import dev.parvi.core.timers.Schedule.Excerpt;
+import dev.parvi.entity.util.Futures;
 import dev.parvi.persistence.EventLog.Append;
 import dev.parvi.persistence.EventLog.AppendResult;
 import dev.parvi.persistence.EventLog.Appended;
 import dev.parvi.persistence.TimerStore;
 import dev.parvi.persistence.cassandra.connection.Requests;
-import dev.parvi.persistence.cassandra.history.Histories;
 import dev.parvi.persistence.cassandra.history.WritePermit;
 import dev.parvi.persistence.cassandra.timers.OpenTimes.Place;
-import java.util.ArrayList;
+import dev.parvi.persistence.cassandra.timers.TimerReads.Purpose;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * the times before it in the background, and lowers it to the first timer that it finds.
  */
 public final class Timers implements TimerStore {
-    
 
     private final Requests requests;
     private final TimerCql cql;
@@ -48,8 +39,8 @@ public final class Timers implements TimerStore {
     private final LongSupplier nanos;
     private final WritePermit permit;
     private final TimerSweep sweep;
-private final TimerReads reads;
-private final TimerCleaning cleaning;
+    private final TimerReads reads;
+    private final TimerCleaning cleaning;
     private final Map<String, CompletableFuture<OpenTimes>> openTimes = new ConcurrentHashMap<>();
 
     public Timers(
@@ -58,8 +49,8 @@ private final TimerCleaning cleaning;
             Function<Append, CompletableFuture<AppendResult>> append,
             WritePermit permit) {
         this.sweep = new TimerSweep(requests.host());
-this.reads = new TimerReads(requests, cql);
-this.cleaning = new TimerCleaning(reads, requests.host());
+        this.reads = new TimerReads(requests, cql);
+        this.cleaning = new TimerCleaning(reads, requests.host());
         this.permit = permit;
         this.requests = requests;
         this.cql = cql;
@@ -79,11 +70,16 @@ this.cleaning = new TimerCleaning(reads, requests.host());
     }
 
     /** Leaves out what a later revision replaces. Changes run concurrently, so that one would not find the row by time that it must delete. */
-private static List<Change> lastOf(List<Change> changes) {
-var last = changes.stream().collect(Collectors.toMap(each -> List.of(each.entity(), each.name()), Change::revision, Math::max));
-return changes.stream().filter(each -> Stream.of(each.name(), Change.ALL).allMatch(name -> last.getOrDefault(List.of(each.entity(), name), 0L) <= each.revision())).toList(); }
+    private static List<Change> lastOf(List<Change> changes) {
+        var last = changes.stream()
+                .collect(Collectors.toMap(each -> List.of(each.entity(), each.name()), Change::revision, Math::max));
+        return changes.stream()
+                .filter(each -> Stream.of(each.name(), Change.ALL)
+                        .allMatch(name -> last.getOrDefault(List.of(each.entity(), name), 0L) <= each.revision()))
+                .toList();
+    }
 
-private CompletableFuture<?> change(String owner, OpenTimes open, List<Change> changes, long number) {
+    private CompletableFuture<?> change(String owner, OpenTimes open, List<Change> changes, long number) {
         var first = changes.stream()
                 .filter(change -> !change.isCancellation())
                 .mapToLong(Change::timeMillis)
@@ -98,21 +94,39 @@ private CompletableFuture<?> change(String owner, OpenTimes open, List<Change> c
     }
 
     /** Deletes the rows by time of the replaced timers last. An event may be delivered again, so the rows of its own revision stay. */
-private CompletableFuture<?> change(String owner, Change change, long number) {
-var before = change.name().equals(Change.ALL) ? reads.of(owner, change.entity()) : reads.find(owner, change.entity(), change.name()).thenApply(found -> found.stream().toList());
-return before.thenCompose(timers -> write(owner, change, number).thenCompose(written -> mayBeHidden(change, timers) ? reveal(owner, change.timer()) : Futures.done()).thenCompose(written -> Requests.forEach(
-  timers.stream().filter(timer -> timer.revision() < change.revision()).toList(), replaced -> requests.send(cql.removeTime(owner, replaced)))));
-}
+    private CompletableFuture<?> change(String owner, Change change, long number) {
+        var before = change.name().equals(Change.ALL)
+                ? reads.of(owner, change.entity())
+                : reads.find(owner, change.entity(), change.name())
+                        .thenApply(found -> found.stream().toList());
+        return before.thenCompose(timers -> write(owner, change, number)
+                .thenCompose(written -> mayBeHidden(change, timers) ? reveal(owner, change.timer()) : Futures.done())
+                .thenCompose(written -> Requests.forEach(
+                        timers.stream()
+                                .filter(timer -> timer.revision() < change.revision())
+                                .toList(),
+                        replaced -> requests.send(cql.removeTime(owner, replaced)))));
+    }
 
-/** With other code, an earlier delivery of the same event may have withdrawn or moved the timer, and its row may have been deleted since. */
-private static boolean mayBeHidden(Change change, List<Timer> before) {
-return !change.isCancellation() && before.stream().allMatch(timer -> timer.revision() == change.revision() && timer.timeMillis() != change.timeMillis()); }
+    /** With other code, an earlier delivery of the same event may have withdrawn or moved the timer, and its row may have been deleted since. */
+    private static boolean mayBeHidden(Change change, List<Timer> before) {
+        return !change.isCancellation()
+                && before.stream()
+                        .allMatch(timer ->
+                                timer.revision() == change.revision() && timer.timeMillis() != change.timeMillis());
+    }
 
-private CompletableFuture<Void> reveal(String owner, Timer timer) {
-return reads.hasTime(owner, timer).thenCompose(isDue -> isDue ? Futures.done()
-: reads.find(owner, timer.entity(), timer.name()).thenCompose(stored -> stored.equals(Optional.of(timer)) ? addFirstFreeTime(owner, timer) : Futures.done())); }
+    private CompletableFuture<Void> reveal(String owner, Timer timer) {
+        return reads.hasTime(owner, timer)
+                .thenCompose(isDue -> isDue
+                        ? Futures.done()
+                        : reads.find(owner, timer.entity(), timer.name())
+                                .thenCompose(stored -> stored.equals(Optional.of(timer))
+                                        ? addFirstFreeTime(owner, timer)
+                                        : Futures.done()));
+    }
 
-private CompletableFuture<?> write(String owner, Change change, long number) {
+    private CompletableFuture<?> write(String owner, Change change, long number) {
         if (change.name().equals(Change.ALL))
             return requests.send(cql.cancelAll(owner, change.entity(), change.revision()));
         if (change.isCancellation())
@@ -137,8 +151,6 @@ private CompletableFuture<?> write(String owner, Change change, long number) {
                         : addFirstFreeTime(owner, timer.at(timer.timeMillis() + 1)));
     }
 
-    
-
     /** The other process may have moved the limit. */
     @Override
     public void recover(String owner) {
@@ -149,7 +161,10 @@ private CompletableFuture<?> write(String owner, Change change, long number) {
     public CompletableFuture<List<Timer>> due(String owner, long untilMillis, int max) {
         return openTimes(owner).thenCompose(open -> {
             var reading = open.read();
-            if (open.beginSweep(nanos.getAsLong())) { sweep(owner, open, Math.min(reading.from.millis(), untilMillis)); cleaning.start(owner, untilMillis); }
+            if (open.beginSweep(nanos.getAsLong())) {
+                sweep(owner, open, Math.min(reading.from.millis(), untilMillis));
+                cleaning.start(owner, untilMillis);
+            }
             return due(owner, reading.from, untilMillis, max, Purpose.SENDING).thenCompose(found -> {
                 var first = found.isEmpty() ? Place.before(untilMillis) : Place.of(found.get(0));
                 return open.advance(reading, first)
@@ -166,7 +181,8 @@ private CompletableFuture<?> write(String owner, Change change, long number) {
     }
 
     private CompletableFuture<List<Timer>> due(String owner, Place from, long untilMillis, int max, Purpose purpose) {
-return reads.byTime(owner, from, untilMillis, max, purpose).thenApply(Excerpt::timers); }
+        return reads.byTime(owner, from, untilMillis, max, purpose).thenApply(Excerpt::timers);
+    }
 
     @Override
     public CompletableFuture<List<Timer>> page(String owner, @Nullable Timer after, int max) {
@@ -188,11 +204,10 @@ return reads.byTime(owner, from, untilMillis, max, purpose).thenApply(Excerpt::t
         return peek(owner, null, max);
     }
 
-    
-
     @Override
     public CompletableFuture<List<Timer>> of(String owner, String entity) {
-        return reads.of(owner, entity); }
+        return reads.of(owner, entity);
+    }
 
     @Override
     public CompletableFuture<Void> remove(String owner, List<Timer> done) {
@@ -238,6 +253,4 @@ return reads.byTime(owner, from, untilMillis, max, purpose).thenApply(Excerpt::t
             return row == null ? 0 : row.getLong("done");
         });
     }
-
-    
 }

@@ -1,22 +1,23 @@
 package dev.parvi.persistence.cassandra.simulation;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.ArrayList;
+import static dev.parvi.persistence.StoreClient.appendOf;
+import static dev.parvi.persistence.StoreClient.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import dev.parvi.core.timers.Schedule.Change;
-import java.time.Duration;
+import dev.parvi.core.timers.Schedule.Timer;
 import dev.parvi.persistence.EventStore;
 import dev.parvi.persistence.cassandra.history.Histories;
 import dev.parvi.persistence.cassandra.lists.IndexClient;
+import dev.parvi.persistence.cassandra.lists.ListCql;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.List;
-import dev.parvi.persistence.cassandra.lists.ListCql;
 import org.junit.jupiter.api.Test;
-import dev.parvi.core.timers.Schedule.Timer;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.parvi.persistence.StoreClient.appendOf;
-import static dev.parvi.persistence.StoreClient.get;
 
 /** Counts what cancelled timers and replaced entries of indexes leave behind, and what it costs readers. */
 final class OldRingTest {
@@ -40,27 +41,34 @@ final class OldRingTest {
     }
 
     @Test
-void timers_that_are_replaced_within_one_batch_leave_no_row() {
-change(50, n -> n == 49 ? Change.cancel("a/1", Change.ALL, 50) : Change.set(timer(n % 2, n + 1, tomorrow + n)));
+    void timers_that_are_replaced_within_one_batch_leave_no_row() {
+        change(50, n -> n == 49 ? Change.cancel("a/1", Change.ALL, 50) : Change.set(timer(n % 2, n + 1, tomorrow + n)));
 
-assertThat(rowsByTime()).isOne();
-assertThat(get(store.timers().of(OWNER, "a/0"))).containsExactly(timer(0, 49, tomorrow + 48)); }
+        assertThat(rowsByTime()).isOne();
+        assertThat(get(store.timers().of(OWNER, "a/0"))).containsExactly(timer(0, 49, tomorrow + 48));
+    }
 
-@Test
-void a_timer_that_its_event_sets_again_after_the_cleaning_is_due() {
-change(1, n -> Change.set(timer(0, 1, tomorrow)));
-change(1, n -> Change.cancel("a/0", "end", 1));
-assertThat(get(store.timers().due(OWNER, simulated.loop.millis(), 10))).isEmpty();
-simulated.loop.sleep(1_000);
-change(1, n -> Change.set(timer(0, 1, tomorrow)));
+    @Test
+    void a_timer_that_its_event_sets_again_after_the_cleaning_is_due() {
+        change(1, n -> Change.set(timer(0, 1, tomorrow)));
+        change(1, n -> Change.cancel("a/0", "end", 1));
+        assertThat(get(store.timers().due(OWNER, simulated.loop.millis(), 10))).isEmpty();
+        simulated.loop.sleep(1_000);
+        change(1, n -> Change.set(timer(0, 1, tomorrow)));
 
-assertThat(get(store.timers().due(OWNER, tomorrow + 1, 10))).containsExactly(timer(0, 1, tomorrow + 1)); }
+        assertThat(get(store.timers().due(OWNER, tomorrow + 1, 10))).containsExactly(timer(0, 1, tomorrow + 1));
+    }
 
-@Test
+    @Test
     void repeated_and_late_changes_leave_the_current_timer_due() {
         var current = timer(0, 3, tomorrow);
-        for (var each : List.of(Change.set(current), Change.cancel("a/0", "end", 3), Change.set(current), Change.cancel("a/0", "end", 2),
-            Change.cancel("a/0", Change.ALL, 3), Change.set(timer(0, 1, tomorrow)))) change(1, n -> each);
+        for (var each : List.of(
+                Change.set(current),
+                Change.cancel("a/0", "end", 3),
+                Change.set(current),
+                Change.cancel("a/0", "end", 2),
+                Change.cancel("a/0", Change.ALL, 3),
+                Change.set(timer(0, 1, tomorrow)))) change(1, n -> each);
 
         assertThat(get(store.timers().due(OWNER, Long.MAX_VALUE, 10))).containsExactly(current);
     }
@@ -79,7 +87,10 @@ assertThat(get(store.timers().due(OWNER, tomorrow + 1, 10))).containsExactly(tim
         do {
             ring.countsByKind().clear();
             var page = get(store.timers().peek(OWNER, after, 100));
-            assertThat(ring.countsByKind().values().stream().mapToLong(count -> count).sum()).isLessThan(110);
+            assertThat(ring.countsByKind().values().stream()
+                            .mapToLong(count -> count)
+                            .sum())
+                    .isLessThan(110);
             found.addAll(page.timers());
             after = page.end();
         } while (after != null);
@@ -101,27 +112,43 @@ assertThat(get(store.timers().due(OWNER, tomorrow + 1, 10))).containsExactly(tim
         assertThat(entries()).hasSize(2_400);
 
         var ahead = new AtomicLong();
-var sweeping = simulated.stores.open(ring, new RingClient(simulated.loop) {
-@Override public long millis() { return loop.millis() + ahead.get(); } });
-for (var turn = 0; turn < 1_024; turn++) {
-sweeping.lists().orElseThrow().sweep(IndexClient.INDEX);
-simulated.loop.sleep(500);
-ahead.addAndGet(Duration.ofMinutes(10).toMillis());
-}
+        var sweeping = simulated.stores.open(ring, new RingClient(simulated.loop) {
+            @Override
+            public long millis() {
+                return loop.millis() + ahead.get();
+            }
+        });
+        for (var turn = 0; turn < 1_024; turn++) {
+            sweeping.lists().orElseThrow().sweep(IndexClient.INDEX);
+            simulated.loop.sleep(500);
+            ahead.addAndGet(Duration.ofMinutes(10).toMillis());
+        }
         assertThat(entries()).hasSize(1_200).containsOnly("current");
     }
 
     private List<String> entries() {
-        return IntStream.range(0, ListCql.SLICES).boxed()
-            .flatMap(slice -> ring.peek("SELECT key FROM parvi.list_entry WHERE list = ? AND slice = ?", IndexClient.INDEX, slice).stream())
-            .map(row -> Histories.bytes(row.getByteBuffer(0)).toStringUtf8()).toList();
+        return IntStream.range(0, ListCql.SLICES)
+                .boxed()
+                .flatMap(slice -> ring
+                        .peek("SELECT key FROM parvi.list_entry WHERE list = ? AND slice = ?", IndexClient.INDEX, slice)
+                        .stream())
+                .map(row -> Histories.bytes(row.getByteBuffer(0)).toStringUtf8())
+                .toList();
     }
 
-    private int rowsByTime() { return ring.peek("SELECT time FROM parvi.timer_time WHERE owner = ? AND time > ?", OWNER, 0L).size(); }
+    private int rowsByTime() {
+        return ring.peek("SELECT time FROM parvi.timer_time WHERE owner = ? AND time > ?", OWNER, 0L)
+                .size();
+    }
 
     private void change(int count, IntFunction<Change> change) {
-        get(store.timers().change(appendOf(OWNER, head++, "worker", "changed"), IntStream.range(0, count).mapToObj(change).toList()));
+        get(store.timers()
+                .change(
+                        appendOf(OWNER, head++, "worker", "changed"),
+                        IntStream.range(0, count).mapToObj(change).toList()));
     }
 
-    private static Timer timer(int entity, long revision, long millis) { return new Timer("a/" + entity, "end", revision, millis, ByteString.copyFromUtf8("ring")); }
+    private static Timer timer(int entity, long revision, long millis) {
+        return new Timer("a/" + entity, "end", revision, millis, ByteString.copyFromUtf8("ring"));
+    }
 }

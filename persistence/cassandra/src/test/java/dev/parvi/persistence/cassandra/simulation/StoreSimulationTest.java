@@ -71,9 +71,11 @@ final class StoreSimulationTest {
     }
 
     @Test
-void a_replacement_at_the_same_address_loses_nothing_when_a_second_server_stops() { run(62_331, 62_331); }
+    void a_replacement_at_the_same_address_loses_nothing_when_a_second_server_stops() {
+        run(62_331, 62_331);
+    }
 
-@Test
+    @Test
     void a_seed_repeats_exactly() {
         for (var seed = 1; seed <= 10; seed++)
             assertThat(trace(seed)).isNotEmpty().isEqualTo(trace(seed));
