@@ -62,6 +62,7 @@ class MetricsReferenceTest {
             new RetentionMetrics().showDelay("car", Duration.ZERO);
             TopicMetrics.showLag("positions", 1);
             TopicMetrics.onCommitted("positions", 1, 1);
+            TopicMetrics.onGaps("positions", 1);
             CertificateMetrics.show("tls.crt", Instant.EPOCH, Instant.now());
             try (var ignored = BackgroundTask.occasional("kafka")) {
                 new TaskMetrics().update();

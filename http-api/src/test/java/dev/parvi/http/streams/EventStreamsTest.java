@@ -215,7 +215,7 @@ final class EventStreamsTest {
         history.drive("feed", 1);
         assertThat(ids(feed, 1)).containsExactly("8");
         var later = streams.follow(feed("6")).runWith(Sink.queue(), system);
-        assertThat(ids(later, 1)).containsExactly("8");
+        assertThat(ids(later, 2)).containsExactly("6", "8");
     }
 
     @Test
@@ -225,8 +225,8 @@ final class EventStreamsTest {
         history.drive("feed", 1);
 
         assertThat(prepared.cursor()).isEqualTo("2");
-        assertThat(ids(streams.follow(prepared).runWith(Sink.queue(), system), 1))
-                .containsExactly("3");
+        assertThat(ids(streams.follow(prepared).runWith(Sink.queue(), system), 2))
+                .containsExactly("2", "3");
     }
 
     @Test
