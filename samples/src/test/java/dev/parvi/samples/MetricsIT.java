@@ -63,6 +63,9 @@ final class MetricsIT {
     void the_number_of_series_does_not_grow_with_the_number_of_entities() throws IOException {
         TestNode.send("GET", node.url() + "/playback/first", "");
         shows("parvi_entities_live{type=\"playback\"} 1.0");
+        // The series of the risks appear with their first test.
+        TestNode.send("GET", node.managementUrl() + "/risks", "");
+        shows("parvi_risk{name=\"no-backup\"} 1.0");
         var before = series();
         for (var n = 0; n < 300; n++) TestNode.send("GET", node.url() + "/playback/p" + n, "");
 
