@@ -47,7 +47,18 @@ final class DependencyRules {
             Map.entry("sharding", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "process", "core")),
             Map.entry("http", Set.of("tasks", "metrics", "traces", "transcoding", "protobuf", "entity", "core")),
             Map.entry("client", Set.of("transcoding", "protobuf")),
-            Map.entry("kafka", Set.of("tasks", "metrics", "traces", "protobuf", "entity", "core", "http", "runtime")),
+            Map.entry(
+                    "kafka",
+                    Set.of(
+                            "persistence",
+                            "tasks",
+                            "metrics",
+                            "traces",
+                            "protobuf",
+                            "entity",
+                            "core",
+                            "http",
+                            "runtime")),
             Map.entry("servers", Set.of()),
             Map.entry(
                     "runtime",

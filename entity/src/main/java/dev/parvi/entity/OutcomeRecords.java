@@ -7,7 +7,6 @@ import com.google.protobuf.StringValue;
 import dev.parvi.protobuf.EventRecord;
 import dev.parvi.protobuf.OutcomeRecord;
 import dev.parvi.protobuf.StoredRejection;
-import dev.parvi.transcoding.HttpRules;
 import java.time.Instant;
 
 /**
@@ -143,8 +142,8 @@ public final class OutcomeRecords {
     /** Earlier releases did not put the id of the entity into the requests of Kafka and of an application's own client. */
     private static Message withoutId(EntityCommand command) {
         var request = command.request();
-        var rpc = command.type().service().findMethodByName(command.method().name());
-        var field = rpc == null ? null : HttpRules.idField(rpc, command.type().idVariable());
+        var variable = command.type().idVariable();
+        var field = request.getDescriptorForType().findFieldByName(variable.isEmpty() ? "id" : variable);
         return field != null && request.getField(field).equals(command.id())
                 ? request.toBuilder().clearField(field).buildPartial()
                 : request;

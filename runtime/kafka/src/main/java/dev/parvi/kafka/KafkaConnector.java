@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import dev.parvi.entity.Entity;
 import dev.parvi.http.exchange.HttpSettings;
 import dev.parvi.runtime.code.Connector;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +22,7 @@ public final class KafkaConnector implements Connector {
     public Optional<Connection> of(
             Config config, HttpSettings http, List<Entity<?, ?>> entities, Map<String, Object> handlers) {
         var settings = KafkaSettings.from(config);
-        if (settings.isUsed()) CodecFolder.choose(Path.of(config.getString("parvi.node.data")));
+        if (settings.isUsed()) CodecFolder.choose(KafkaSettings.dataFolder(config));
         return settings.isUsed()
                 ? Optional.of(new KafkaConnection(settings, http, entities, handlers))
                 : Optional.empty();

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import dev.parvi.http.ExternalMessages.Format;
 import dev.parvi.runtime.outputs.ItemSettings;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -83,6 +84,10 @@ record KafkaSettings(
                 throw new IllegalArgumentException(each.at
                         + ".exactly-once needs SQLite or PostgreSQL, because the feed of Cassandra can repeat events");
         return settings;
+    }
+
+    static Path dataFolder(Config config) {
+        return Path.of(config.getString("parvi.node.data"));
     }
 
     /** Returns whether there is anything to do. */

@@ -7,11 +7,11 @@ import com.typesafe.config.Config;
  *
  * @param port 0 for any free one
  */
-public record BoundAddress(String host, int port) {
+public record BindSettings(String host, int port) {
     private static final String ARTERY = "pekko.remote.artery.";
 
     /** Throws {@link StartFailure} that names the wrong setting. */
-    public static BoundAddress from(Config config) {
+    public static BindSettings from(Config config) {
         var host = config.getString(ARTERY + "bind.hostname");
         var port = config.getString(ARTERY + "bind.port");
         var announced = config.getInt("parvi.node.port");
@@ -19,7 +19,7 @@ public record BoundAddress(String host, int port) {
             throw StartFailure.usage("parvi.node.bind-port must be a port, but is \"" + port + "\".");
         if (announced == 0 && !config.getString("parvi.node.bind-port").isEmpty())
             throw StartFailure.usage("parvi.node.bind-port needs parvi.node.port, the port that is forwarded to it.");
-        return new BoundAddress(
+        return new BindSettings(
                 host.isEmpty() ? config.getString("parvi.node.host") : host,
                 port.isEmpty() ? announced : Integer.parseInt(port));
     }
