@@ -382,24 +382,6 @@ tests:
               summary: '7 records of stuck wait'
               description: 'That is more than the cluster has handled in five minutes.'
               runbook: docs/runbook.md#parvikafkabehind
-  - name: ParviKafkaGap
-    interval: 1m
-    input_series:
-      - series: 'parvi_kafka_gaps_total{topic="positions",instance="a"}'
-        values: '1x20'
-      - series: 'parvi_kafka_gaps_total{topic="orders",instance="a"}'
-        values: '0x20'
-    alert_rule_test:
-      - alertname: ParviKafkaGap
-        eval_time: 10m
-        exp_alerts:
-          - exp_labels:
-              topic: positions
-              severity: critical
-            exp_annotations:
-              summary: 'Kafka has removed records of positions that may be unread'
-              description: 'The risk kafka-gap names the partitions and offsets.'
-              runbook: docs/runbook.md#parvikafkagap
   - name: ParviDeadLetters
     interval: 1m
     input_series:
@@ -418,6 +400,24 @@ tests:
               summary: 'Records of positions have become dead letters'
               description: 'They have had no effect. The header parvi-reason of each says why.'
               runbook: docs/runbook.md#parvideadletters
+  - name: ParviKafkaGap
+    interval: 1m
+    input_series:
+      - series: 'parvi_kafka_gaps_total{topic="positions",instance="a"}'
+        values: '1x20'
+      - series: 'parvi_kafka_gaps_total{topic="orders",instance="a"}'
+        values: '0x20'
+    alert_rule_test:
+      - alertname: ParviKafkaGap
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              topic: positions
+              severity: critical
+            exp_annotations:
+              summary: 'Kafka has removed records of positions that may be unread'
+              description: 'The risk kafka-gap names the partitions and offsets.'
+              runbook: docs/runbook.md#parvikafkagap
   - name: ParviCertificateExpires
     interval: 1m
     input_series:
