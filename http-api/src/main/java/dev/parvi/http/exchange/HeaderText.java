@@ -5,7 +5,7 @@ import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.headers.RawHeader;
 
 /**
- * Checks the characters of headers. Those that Parvi does not use may have any text in UTF-8.
+ * Checks the characters of headers. Headers that Parvi does not use may have any text in UTF-8.
  *
  * <p>Pekko HTTP 1.3 takes a byte that starts a character together with the bytes that follow, even a line end. The next header then becomes part of the
  * value. If this is a Content-Length that a proxy in front has evaluated, the body is parsed as a separate request.
